@@ -13,9 +13,9 @@ foreach(world World33 World1664 PacemakerWorld33 PacemakerWorld1664)
   configure_file(timed/capacity.cpp.in timed/${world}.cpp @ONLY)
   list(APPEND courses ${CMAKE_CURRENT_BINARY_DIR}/timed/${world}.cpp)
 endforeach()
-xvm_room(sim_timed SOURCES timed/options.cpp
+xvm_room(sim_timed SOURCES timed/options.cpp timed/watched_copy.cpp
   ${courses}
-  LINKS xvm_sim_world)
+  LINKS xvm_records xvm_sim_world)
 xvm_program(xvm-sim SOURCES
     program/explore_command.cpp program/replay_command.cpp program/run_command.cpp
     program/simulator.cpp program/view_commands.cpp program/world_text.cpp program/xvm_sim.cpp

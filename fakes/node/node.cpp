@@ -72,9 +72,7 @@ Done send_shutdown(DomainCell cell) {
                          (cell.activity == Activity::crashed || cell.activity == Activity::paused);
   if (xen_hangs) return unanswerable(cell);  // 30 to 60 s without an answer
   if (cell.activity != Activity::running) return refused(cell);
-  const bool hears = cell.guest.boot == Boot::ready && !cell.guest.panicked &&
-                     cell.guest.behaviour != Behaviour::hung;
-  if (hears && cell.guest.asked == Asked::no) cell.guest.asked = Asked::heard;
+  if (hears_shutdown(cell.guest) && cell.guest.asked == Asked::no) cell.guest.asked = Asked::heard;
   return ok(cell);
 }
 
@@ -185,7 +183,7 @@ DomainCell crashed(DomainCell cell) {
 }
 
 std::optional<DomainCell> obeyed(DomainCell cell) {
-  if (cell.guest.asked == Asked::no) return std::nullopt;
+  if (cell.guest.asked == Asked::no || is_locked_up(cell)) return std::nullopt;
   switch (cell.guest.behaviour) {
     case Behaviour::hung: return std::nullopt;
     case Behaviour::crashing: return crashed(cell);

@@ -94,7 +94,13 @@ enum class Behaviour : std::uint8_t {
 // <on_crash>: keep the crashed domain for inspection, or take it down.
 enum class OnCrash : std::uint8_t { preserve, destroy };
 // A guest that is still booting loses the shutdown request, though the call returns 0.
-enum class Boot : std::uint8_t { none, booting, ready };
+enum class Boot : std::uint8_t {
+  none,
+  booting,
+  ready,
+  busy,       // its guest agent does not answer, but it works
+  locked_up,  // its kernel does nothing at all, and the hypervisor calls it running
+};
 // How far the guest is with obeying a shutdown request.
 enum class Asked : std::uint8_t { no, heard, closing };
 // What libvirt's job record says of a migration; forgotten when the daemon restarts.
@@ -177,6 +183,11 @@ constexpr bool is_steady(const DomainCell& c) {
   return c.activity == Activity::running && c.guest.boot == Boot::ready &&
          c.guest.asked == Asked::no;
 }
+constexpr bool hears_shutdown(const Guest& g) {
+  return (g.boot == Boot::ready || g.boot == Boot::busy) && !g.panicked &&
+         g.behaviour != Behaviour::hung;
+}
+constexpr bool is_locked_up(const DomainCell& c) { return c.guest.boot == Boot::locked_up; }
 constexpr bool has_save(const DomainCell& c) { return c.saved.incarnation != 0; }
 // QEMU would refuse to run a second copy of this domain elsewhere.
 constexpr bool image_guarded(const DomainCell& c) { return c.guest.locks_image && c.holds_image; }

@@ -49,6 +49,7 @@ enum class Violation : std::uint8_t {
   dependency_stopped,     // S13
   fenced_for_hold,        // S14
   request_repeated,       // S15
+  killed_with_host,       // S16
   transition_loop,        // L3
   told_before_work,       // L4
 };
@@ -78,6 +79,7 @@ struct EnumText<Violation> {
                                    "S13-dependency-stopped"sv,
                                    "S14-fenced-for-hold"sv,
                                    "S15-request-repeated"sv,
+                                   "S16-killed-with-host"sv,
                                    "L3-transition-loop"sv,
                                    "L4-told-before-work"sv};
 };

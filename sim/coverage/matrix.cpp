@@ -113,8 +113,6 @@ constexpr std::array list{
     Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is doubtful] -> Done", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is failed] -> Done", resumed},
-    Unreachable{"shutdown.Looking: Observed [was resumed] -> Done",
-                "a stale claim, and another node's resume between two looks: refused_stop_test"},
     Unreachable{"validate ends: invalid-domain", sound},
     Unreachable{"validate ends: invalid-admin", sound},
     Unreachable{"validate ends: invalid-policy", sound}};

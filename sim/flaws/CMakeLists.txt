@@ -10,12 +10,14 @@ set(behind_flaws
   model/jobs/lease.cpp=target_report,has_waited_long
   model/jobs/reservation.cpp=needs_reservation
   model/machine/runner.cpp=silence_of
+  model/methods/migration_progress.cpp=judge_copy
   model/methods/reconcile_judgement.cpp=judge_reconcile
   model/methods/settling.cpp=enforce,settle
   model/methods/start_judgement.cpp=judge_start
   model/methods/stop_judgement.cpp=judge_stop
   model/node/dependency_hold.cpp=begin_hold,revise_holds,judge_new_hold,may_forget_instance
   model/node/evacuation.cpp=step_evacuation
+  model/node/heartbeat.cpp=note_heartbeat
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
   fakes/node/migration.cpp=advance
   sim/definitions/stores.cpp=save_before_undefine,wake_watcher
@@ -38,7 +40,7 @@ set_source_files_properties(${stepper} ${sound}
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT
-  flawed_controller.cpp flawed_feeds.cpp misjudged.cpp ${stepper} ${sound})
+  flawed_controller.cpp flawed_feeds.cpp misjudged.cpp mismeasured.cpp ${stepper} ${sound})
 target_link_libraries(xvm_flaws PUBLIC xvm_build xvm_model xvm_fakes)
 
 # The commands of xvm-sim, without its main, and whatever it links.

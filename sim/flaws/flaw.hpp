@@ -106,6 +106,11 @@ enum class Flaw : std::uint8_t {
   lease_hides_crash,
   lease_hides_restart,
   restored_job_repeated,
+  // what is measured
+  busy_guest_is_hung,
+  hang_never_noticed,
+  stall_never_noticed,
+  slow_copy_is_stalled,
 };
 
 class FlawSet {

@@ -134,6 +134,9 @@ class Act {
       case Kind::behaviour:
         return unless(fakes::active(c_.cell(f_.domain, f_.node)),
                       fmt::format("{} is not active on {}", domain(), name(f_.node)));
+      case Kind::vitality:
+        return unless(c_.cell(f_.domain, f_.node).guest.boot >= fakes::Boot::ready,
+                      fmt::format("{} has not booted on {}", domain(), name(f_.node)));
       case Kind::data_cut: return obstacle_to_stream(false);
       case Kind::data_back: return obstacle_to_stream(true);
       default: return {};

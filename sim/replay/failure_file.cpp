@@ -45,12 +45,17 @@ class DomainOptions {
     set(on_io_error, static_cast<std::uint16_t>(p.on_io_error), 0);
     set(peer_uri, p.is_unconnected, 0);
     set(admin_wait, p.waits_for_admin, 0);
+    set(heartbeat, p.heartbeat_s, 0);
+    set(stall_check, p.checks_stall, 0);
+    set(outage_check, p.checks_outage, 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);
     set(on_crash, static_cast<std::uint16_t>(f.on_crash), 0);
     set(image_lock, f.locks_image, 0);
     set(exported, f.exported ? 0 : 1, 0);
+    set(memory, f.pacemaker.memory, 0);
+    set(priority, f.pacemaker.priority, 0);
     set(order_kind, f.pacemaker.has_optional_orders, 0);
     set(filesystem, f.pacemaker.needs_storage, 0);
     set(address, f.pacemaker.has_address, 0);
@@ -108,6 +113,8 @@ Options cluster_options(const PacemakerForm& f) {
   options.set(migration_limit, f.cluster.migration_limit, 0);
   options.set(batch_limit, f.cluster.batch_limit, 1);
   options.set(no_quorum_policy, static_cast<std::uint16_t>(f.cluster.no_quorum_policy), 0);
+  options.set(OptionWord::placement, static_cast<std::uint16_t>(f.cluster.placement), 0);
+  options.set(node_memory, f.node_memory, 0);
   const pacemaker::ClusterConfig usual;
   const auto seconds = [](std::uint16_t ms) { return static_cast<std::uint16_t>(ms / 1000); };
   options.set(token, seconds(f.cluster.token_ms), seconds(usual.token_ms));

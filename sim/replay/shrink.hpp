@@ -181,6 +181,9 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::hindrance:
     case Kind::outpaces:
     case Kind::backup_begins:
+    case Kind::vitality:
+    case Kind::resumes_fail:
+    case Kind::storage_outage:
     case Kind::change:
     case Kind::announced_change:
     case Kind::kill_watcher:

@@ -172,6 +172,13 @@ enum class DeedWord : std::uint8_t {
   memory_freed,
   backup_begins,
   backup_ends,
+  guest_locks_up,
+  guest_is_busy,
+  guest_responds,
+  resumes_fail,
+  resumes_work,
+  storage_outage,
+  shut_down_host,
   nothing,
 };
 

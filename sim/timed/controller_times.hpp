@@ -15,7 +15,11 @@ template <class W>
 std::int64_t length_us(const W& w, const typename W::ArmedTimer& armed) {
   if constexpr (PacemakerWorld<W>) {
     const bool waits = w.waits_for_events && armed.timer.name == pacemaker::TimerName::monitor_due;
-    if (waits) return std::max(armed.length_us(), 60 * second);
+    if (!waits) return armed.length_us();
+    // Each look counts for the heartbeat of a guest whose agent is silent.
+    const auto& place = w.domains[index(armed.timer.resource)].places[index(armed.timer.node)];
+    if (place.cell.guest.boot > fakes::Boot::ready) return settings::look_every_ms(armed.ms) * ms;
+    return std::max(armed.length_us(), 60 * second);
   }
   return armed.length_us();
 }
@@ -64,6 +68,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
     case Kind::leave_ends:
       return now_us + (c.detail != 0 ? node::HostShutdown{}.drain_s() * second : 500 * ms);
     case Kind::storage_look: return now_us + latency.between(second, 4 * second);
+    case Kind::host_look: return now_us + host_look_s * second;
     case Kind::restart_service: return now_us + 10 * second;  // RestartSec
     default: return now_us + latency.between(20 * ms, 200 * ms);
   }

@@ -238,6 +238,47 @@ void draw_placement(Formation& f, Dice& dice) {
   }
 }
 
+// What the agent decides by measuring time. Its dice are its own, so other seeds keep their course.
+void draw_measures(RunOptions& o) {
+  Dice dice(o.seed ^ 0x6d6564dcU);
+  const bool is_varied = o.setup == Setup::varied;
+  if (!dice.percent(30) || !is_swarm(o) || (!is_varied && o.setup != Setup::jobs)) return;
+  for (DomainForm& d : o.formation.domains) {
+    d.policy.checks_stall = true;
+    d.policy.checks_outage = is_varied;
+  }
+  const auto draw = [&](Fault fault, unsigned percent, std::uint32_t mean_s) {
+    if (dice.percent(percent)) mean_of(o, fault) = mean_s;
+  };
+  draw(Fault::data_cut, 30, 200);
+  draw(Fault::guest_outpaces, 30, 200);
+  draw(Fault::resumes_fail, 30, 600);
+  // L5 cannot judge a job beside a monitor that polls (docs/developers/verification.md).
+  draw(Fault::host_shutdown, o.formation.pacemaker.waits_for_events ? 50 : 0, 600);
+  // As in draw_jobs(): beside jobs, no node stops without a drain.
+  if (mean_of(o, Fault::host_shutdown) != 0) mean_of(o, Fault::pacemaker_stop) = 0;
+  draw(Fault::guest_locks_up, is_varied ? 50 : 0, 200);
+  draw(Fault::storage_outage, is_varied ? 20 : 0, 1'200);
+}
+
+// The settings without which these faults would not strike, or nobody would notice.
+void equip_guests(RunOptions& o) {
+  Dice dice(o.seed ^ 0x70756c73U);
+  for (DomainForm& d : o.formation.domains) {
+    if (mean_of(o, Fault::guest_locks_up) != 0)
+      d.policy.heartbeat_s = dice.pick(std::array<std::uint16_t, 3>{15, 60, 180});
+    if (mean_of(o, Fault::storage_outage) == 0) continue;
+    d.policy.checks_outage = true;
+    if (dice.percent(70)) d.policy.on_io_error = OnIoError::move;
+  }
+}
+
+std::string measures_text(const Policy& p) {
+  std::string text = p.heartbeat_s == 0 ? "" : fmt::format(" heartbeat={}s", p.heartbeat_s);
+  if (p.checks_stall) text += " stall-check=yes";
+  return p.checks_outage ? text + " outage-check=yes" : text;
+}
+
 std::string dependencies_text(const DomainForm& f) {
   std::string text;
   for (const unsigned first : f.pacemaker.after) text += fmt::format(" after=d{}", first + 1);
@@ -327,6 +368,8 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     if (setup == Setup::health) mean_of(o, Fault::uplink_down) = dice.percent(50) ? 60 : 300;
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }
+  draw_measures(o);
+  if (o.formation.pacemaker.has_service) equip_guests(o);
   return o;
 }
 
@@ -347,8 +390,9 @@ std::string text_of(const RunOptions& o) {
   if (o.formation.engine == Engine::pacemaker) text += pacemaker_text(o.formation.pacemaker);
   std::string before;
   for (std::size_t d = 0; d < o.formation.domains.size(); ++d) {
-    const std::string domain =
-        domain_text(o.formation.domains[d]) + dependencies_text(o.formation.domains[d]);
+    const std::string domain = domain_text(o.formation.domains[d]) +
+                               dependencies_text(o.formation.domains[d]) +
+                               measures_text(o.formation.domains[d].policy);
     if (domain != before) text += fmt::format("\n  d{}: {}", d + 1, domain);
     before = domain;
   }
@@ -405,6 +449,8 @@ std::int64_t Latency::of_repair(Kind kind) {
     case Kind::heal: return between(second, 60 * second) * o_.slow_repairs;
     case Kind::plugin: return between(60 * second, 600 * second);
     case Kind::backup_ends: return between(10 * second, 1'200 * second);
+    case Kind::vitality: return between(5 * second, 900 * second);
+    case Kind::resumes_fail: return between(10 * second, 900 * second);
     case Kind::data_back: return between(second, 400 * second);
     default: return between(second, 120 * second) * o_.slow_repairs;
   }

@@ -15,6 +15,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <string>
 
 namespace xvm::sim {
@@ -104,6 +105,8 @@ class MethodTimes {
     const ShutdownPhases phases = shutdown_phases(budget_ms_, (now_us - began_us_) / 1000);
     graceful_end_us_ = began_us_ + phases.graceful_end_ms * 1000;
   }
+  // The guest has really been hung for as long as its heartbeat allows: it needs no more time.
+  void guest_hangs(std::int64_t now_us) { graceful_end_us_ = now_us; }
   // What the method's last look found there.
   void looked(NodeId n, bool executes) {
     saw_executing_ = executes ? saw_executing_.with(n) : saw_executing_.without(n);
@@ -160,7 +163,11 @@ class MethodClock {
   std::int64_t until_abort_ms(std::int64_t now_us) const {
     return plan_.migration().abort_at_ms - spent_ms(now_us);
   }
-  // A copy that does not converge is given up before its limit. No bytes are counted here, so that
+  std::optional<std::int64_t> after_failed_resume_us(std::int64_t now_us) {
+    const auto end_ms = plan_.after_failed_resume(spent_ms(now_us));
+    return end_ms ? std::optional(began_us_ + *end_ms * 1000) : std::nullopt;
+  }
+  // A copy that does not converge is given up before its limit. Without Policy::checks_stall, that
   // is at a fixed share of B, on which the times in released scenarios depend.
   std::int64_t no_convergence_us() const {
     return began_us_ + migration_phases(budget_ms_).abort_at_ms * 1000;

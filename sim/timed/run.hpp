@@ -7,9 +7,12 @@
 //   r.ok();  r.hash;                             // of every event and its moment
 #pragma once
 
+#include "sim/timed/guest_pulses.hpp"
 #include "sim/timed/hidden_outages.hpp"
 #include "sim/timed/options.hpp"
 #include "sim/timed/recovery_waits.hpp"
+#include "sim/timed/storage_outages.hpp"
+#include "sim/timed/watched_copy.hpp"
 #include "sim/world/apply.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
@@ -48,6 +51,13 @@ class AgendaList {
   // The choice is done: should it be possible again, that is another time. It holds its place until
   // the next refresh.
   void drop_first() { list_[first_].choice.even = 1; }
+
+  // It happens by then, if it is listed. That counts from the next refresh on.
+  void bring_forward(const Choice& choice, std::int64_t due_us) {
+    for (std::size_t i = 0; i < size_; ++i) {
+      if (list_[i].choice == choice) list_[i].due_us = std::min(list_[i].due_us, due_us);
+    }
+  }
 
   template <class List, class Draw>
   void refresh(const List& now, Draw&& draw) {
@@ -243,8 +253,14 @@ class Course {
   MethodClock& clock_of(const Choice& c) { return clocks_[c.domain][index(c.node)][c.probe]; }
   MethodTimes& times_of(const Choice& c) { return times_[c.domain][index(c.node)][c.probe]; }
   Timing timing_of(const Choice& c);
+  Timing measure(Choice& c);
+  Timing measure_call(const Choice& c);
+  void note_resume(const Choice& c);
+  void follow_time(std::uint8_t domain);
+  std::int64_t pulse_due_us(const Choice& c);
+  std::int64_t turn_due_us(const Choice& c);
   void begin_clock(const Choice& c);
-  void carry_out(const Choice& choice);
+  void carry_out(Choice choice);
   void refresh(std::uint8_t domain);
   void refresh_run(const Choice& step);
   void note_agenda(std::uint8_t domain);
@@ -286,6 +302,9 @@ class Course {
   RestJudge<W> rest_;
   RecoveryClock<W> waits_{};
   HiddenOutages<W> outages_{};
+  GuestPulses<W> pulses_{};
+  StorageOutages<W> storage_{};
+  std::array<WatchedCopy, W::domain_capacity> copies_{};
   RunResult result_{};
   std::int64_t now_us_ = 0;
   std::int64_t repaired_us_ = 0;  // the last time

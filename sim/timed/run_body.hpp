@@ -6,6 +6,7 @@
 
 #include "sim/timed/controller_times.hpp"
 #include "sim/timed/run_calm.hpp"
+#include "sim/timed/run_measure.hpp"
 
 namespace xvm::sim {
 
@@ -47,6 +48,23 @@ TimeSettings time_of(const W& w, std::uint8_t domain, pacemaker::Op op) {
   const bool migrates = method_for(op) == Method::hand_over;
   return {
       .budget_ms = std::int64_t{seconds} * 1000, .migrates = migrates, .is_migrate_to = migrates};
+}
+
+// The graceful phase of a stop on a host that shuts down.
+template <class W>
+void shorten_stop(const W& w, NodeId n, std::int64_t now_us, TimeSettings& time) {
+  if constexpr (PacemakerWorld<W>) {
+    if (!goes_down(w, n)) return;
+    time.graceful_ms = 1'000 * shutdown_at(w, n, now_us / second).grace_s(time.budget_ms / 1'000);
+  }
+}
+
+// S6: the host needs its last five minutes for what stops after the guests.
+template <class W>
+bool is_near_deadline(const W& w, NodeId n, std::int64_t now_us) {
+  if constexpr (PacemakerWorld<W>)
+    return goes_down(w, n) && shutdown_at(w, n, now_us / second).left_s <= 301;
+  return false;
 }
 
 // A timer of the cluster manager that is about no domain.
@@ -134,12 +152,9 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::life: return now_us_ + latency_.of_guest(static_cast<fakes::Ask>(c.detail));
     case Kind::grace_over: return now_us_ + 120 * second;
     case Kind::unknown_grace_over: return now_us_ + 180 * second;
-    case Kind::turn:
-      if (options_.formation.domains[c.domain].has_long_copy && is_copy(c)) {
-        return now_us_ + latency_.between(120 * second, 240 * second);
-      }
-      return now_us_ + latency_.of_turn(static_cast<fakes::Turn>(c.detail),
-                                        static_cast<fakes::Phase>(c.slot));
+    case Kind::turn: return turn_due_us(c);
+    case Kind::pulse_look: return pulse_due_us(c);
+    case Kind::progress_look: return now_us_ + copies_[c.domain].look_every_us();
     // No dice: the watcher must not shift the latencies that a saved scenario draws.
     case Kind::change_saved: return now_us_ + 20 * ms + now_us_ % (280 * ms);
     case Kind::late: return now_us_ + latency_.of_late();
@@ -160,12 +175,31 @@ std::int64_t Course<W>::due_us(const Choice& c) {
   }
 }
 
+template <class W>
+std::int64_t Course<W>::turn_due_us(const Choice& c) {
+  const std::int64_t length_us =
+      options_.formation.domains[c.domain].has_long_copy && is_copy(c)
+          ? latency_.between(120 * second, 240 * second)
+          : latency_.of_turn(static_cast<fakes::Turn>(c.detail), static_cast<fakes::Phase>(c.slot));
+  if (is_copy(c)) copies_[c.domain].expect_end_in(length_us);
+  return now_us_ + length_us;
+}
+
+// It is listed together with the end of the graceful phase.
+template <class W>
+std::int64_t Course<W>::pulse_due_us(const Choice& c) {
+  const std::int64_t end_us = clock_of(c).deadline_us(Timer::graceful, now_us_);
+  const auto due_ms = early_question_ms(now_us_ / ms, end_us / ms, node::lifeless_graceful_ms);
+  return due_ms ? *due_ms * ms : AgendaList<1>::never;
+}
+
 // The graceful phase of a shutdown begins when its timer is armed.
 template <class W>
 std::int64_t Course<W>::expire_due_us(const Choice& c) {
   const auto timer = static_cast<Timer>(c.detail);
   if (timer == Timer::graceful) times_of(c).shutdown_begins(now_us_);
-  if (timer == Timer::migration_limit && world_.domains[c.domain].outpaces)
+  const auto& domain = world_.domains[c.domain];
+  if (timer == Timer::migration_limit && domain.outpaces && !domain.policy.checks_stall)
     return std::max(now_us_, clock_of(c).no_convergence_us());
   return clock_of(c).deadline_us(timer, now_us_);
 }
@@ -187,7 +221,8 @@ std::int64_t Course<W>::lock_due_us(const Choice& c) {
 template <class W>
 void Course<W>::begin_clock(const Choice& c) {
   const auto method = static_cast<typename W::EngineMethod>(c.more);
-  const TimeSettings time = time_of(world_, c.domain, method);
+  TimeSettings time = time_of(world_, c.domain, method);
+  if (method_for(method) == Method::stop) shorten_stop(world_, c.node, now_us_, time);
   const auto& run = world_.domains[c.domain].places[index(c.node)].runs[c.probe];
   const std::int64_t began_us = run.waited ? queued_us_[c.domain][index(c.node)] : now_us_;
   clock_of(c) = MethodClock(
@@ -210,6 +245,7 @@ bool Course<W>::is_busy(std::uint8_t domain) const {
 
 template <class W>
 void Course<W>::refresh(std::uint8_t domain) {
+  follow_time(domain);
   list_domain(world_, domain, domain_list_);
   domains_[domain].refresh(domain_list_, [this](const Choice& c) { return due_us(c); });
   note_agenda(domain);
@@ -296,16 +332,18 @@ Timing Course<W>::timing_of(const Choice& c) {
   const bool hits_nobody = !fakes::executing(there.cell);
   // Whom an administrator starts while a stop takes the domain down is taken down as well.
   const bool allowed = !by_shutdown || hits_nobody || there.by_hand.started ||
-                       times_of(c).may_destroy(call.node, now_us_);
+                       times_of(c).may_destroy(call.node, now_us_) ||
+                       is_near_deadline(world_, call.node, now_us_);
   return allowed ? Timing::kept : Timing::destroyed_early;
 }
 
 template <class W>
-void Course<W>::carry_out(const Choice& choice) {
+void Course<W>::carry_out(Choice choice) {
   if (choice.kind == Kind::begin) begin_clock(choice);
   if (is_repair(choice)) repaired_us_ = now_us_;
   if (watch_ != nullptr) watch_->before(now_us_, choice, world_);
-  const Timing timing = timing_of(choice);
+  const Timing measured = measure(choice);
+  const Timing timing = measured == Timing::kept ? timing_of(choice) : measured;
   tell_time(world_, now_us_);
   apply(world_, choice, scratch_);
   ring_[result_.events % ring_size] = {now_us_, choice};

@@ -50,6 +50,9 @@ bool is_progress(Kind kind) {
     case Kind::leave_ends:
     case Kind::copies_end:
     case Kind::backup_look:
+    case Kind::pulse_look:
+    case Kind::progress_look:
+    case Kind::host_look:
     case Kind::admin_answers:
     case Kind::admin_timeout:
     case Kind::stack_timer: return true;

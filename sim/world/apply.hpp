@@ -5,6 +5,7 @@
 //   scratch.deeds.touched         // these domains have new choices
 #pragma once
 
+#include "model/methods/migration_progress.hpp"
 #include "sim/world/by_hand.hpp"
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
@@ -25,7 +26,7 @@ void end_journey(W& w, std::uint8_t domain) {
         if (call.asked != Asked::migrate || call.stage != Stage::working) continue;
         call.stage = Stage::landed;
         call.outcome = told(d.journey.migration.outcome);
-        call.faults = d.journey.migration.outpaced ? 1 : 0;
+        if (d.journey.migration.outpaced) call.faults = 1;
       }
     }
   }
@@ -105,6 +106,26 @@ struct Applier {
     const auto next = fakes::advance(crossing(w, d()), static_cast<fakes::Turn>(c.detail));
     if (next) put_back(d(), *next);
   }
+  void look_at_pulse() const {
+    at().run().doubts_life = false;
+    RunHost host(at(), s);
+    if (notes().is_lifeless) run_out(at().run(), Timer::graceful, host);
+  }
+  void look_at_progress() const {
+    const auto verdict = static_cast<CopyVerdict>(c.detail);
+    if (verdict == CopyVerdict::go_on) return;
+    at().run().has_aborted_copy = true;
+    if (verdict == CopyVerdict::outpaced) call().faults = 1;
+    if (talk(w, c.node, call().node)) ask_node(w, d(), call().node, fakes::Ask::abort_job);
+  }
+  void change_vitality() const {
+    fakes::Boot& boot = d().places[index(c.node)].cell.guest.boot;
+    if (boot >= fakes::Boot::ready) boot = static_cast<fakes::Boot>(c.detail);
+  }
+  void lose_storage() const {
+    for (const NodeId n : d().node_list)
+      d().places[index(n)].hindrance = Reason::storage_unavailable;
+  }
   void isolate() const {
     for (unsigned n = 0; n < w.node_count; ++n) {
       if (node_at(n) == c.node) continue;
@@ -177,6 +198,11 @@ struct Applier {
       case Kind::backup_begins:
       case Kind::backup_ends: d().has_backup = c.kind == Kind::backup_begins; return;
       case Kind::backup_look: return look_at_backup(at(), call(), c.detail != 0);
+      case Kind::vitality: return change_vitality();
+      case Kind::pulse_look: return look_at_pulse();
+      case Kind::progress_look: return look_at_progress();
+      case Kind::resumes_fail: d().places[index(c.node)].resumes_fail = c.detail != 0; return;
+      case Kind::storage_outage: return lose_storage();
       case Kind::register_again: return register_again(w, c.domain, c.node);
       case Kind::command:
         return command(w, c.domain, static_cast<typename W::EngineVerb>(c.detail), c.node, s,

@@ -46,7 +46,8 @@ static_assert(sizeof(Choice) == 8 && std::has_unique_object_representations_v<Ch
 // Among the choices of a domain: `a` is a step of the same run of a method as the step `b`.
 constexpr bool is_of_same_run(const Choice& a, const Choice& b) {
   return a.node == b.node && a.probe == b.probe &&
-         (a.kind <= Kind::tell_end || a.kind == Kind::backup_look);
+         (a.kind <= Kind::tell_end || a.kind == Kind::backup_look || a.kind == Kind::pulse_look ||
+          a.kind == Kind::progress_look);
 }
 
 // What an administrator does, or time, to put something right that is broken.
@@ -56,6 +57,8 @@ constexpr bool is_repair(const Choice& c) {
     case Kind::obstacle: return static_cast<fakes::Obstacle>(c.detail) == fakes::Obstacle::none;
     case Kind::hindrance: return static_cast<Reason>(c.detail) == Reason::none;
     case Kind::plugin: return static_cast<Plugin>(c.detail) == Plugin::well;
+    case Kind::vitality: return static_cast<fakes::Boot>(c.detail) == fakes::Boot::ready;
+    case Kind::resumes_fail: return c.detail == 0;
     case Kind::data_back:
     case Kind::claim_mended:
     case Kind::register_again:

@@ -62,6 +62,9 @@ struct Lister {
     }
     if (call.stage == Stage::waiting)
       push(Kind::backup_look, at.node, at.probe, slot, judge_backup(at, false) == DrainStep::wait);
+    if (call.stage == Stage::working && d().policy.checks_stall && !at.run().has_aborted_copy &&
+        copying_of(call) != Copying::post_copy)
+      push(Kind::progress_look, at.node, at.probe, slot);
     if (can_deliver(at, call)) push(Kind::deliver, at.node, at.probe, slot, call.detail, more);
     push(Kind::give_up, at.node, at.probe, slot, call.detail, more);
   }
@@ -73,6 +76,7 @@ struct Lister {
     for (unsigned t = 0; t < enum_count<Timer> && run.armed != TimerSet{}; ++t) {
       if (run.armed.contains(static_cast<Timer>(t))) push(Kind::expire, at.node, at.probe, 0, t);
     }
+    if (run.doubts_life && run.armed.contains(Timer::graceful)) push(Kind::pulse_look, at.node);
     for (NodeId n : run.watched) {
       if (!is_looked_at(at, n)) push(Kind::audit, at.node, at.probe, index(n));
     }
@@ -87,11 +91,11 @@ struct Lister {
     switch (at.run().life) {
       case Life::none: return;
       case Life::launched:
-        if (in_touch(w, at.node)) push(Kind::begin, at.node, at.probe, 0, 0, method);
+        if (runs_methods(w, at.node)) push(Kind::begin, at.node, at.probe, 0, 0, method);
         return;
       case Life::running: return running_choices(at);
       case Life::ended:
-        if (in_touch(w, at.node)) push(Kind::tell_end, at.node, at.probe, 0, 0, method);
+        if (runs_methods(w, at.node)) push(Kind::tell_end, at.node, at.probe, 0, 0, method);
         return;
     }
   }
@@ -106,6 +110,8 @@ struct Lister {
     if (place.notes.booting) push(Kind::grace_over, n, 0, 0, place.notes.starts);
     if (place.notes.unknown && !place.notes.grace_over) push(Kind::unknown_grace_over, n);
     if (!fakes::active(place.cell) || fakes::is_steady(place.cell)) return;
+    if (place.cell.guest.boot > fakes::Boot::ready)
+      push(Kind::vitality, n, 0, 0, told(fakes::Boot::ready));
     for (const auto ask :
          {fakes::Ask::boot_done, fakes::Ask::guest_obeys, fakes::Ask::teardown_done}) {
       // libvirt keeps the emulator of a guest that has powered off until its daemon ends it.
@@ -136,6 +142,7 @@ struct Lister {
     name_choices();
     for (unsigned i = 0; i < w.node_count; ++i) {
       if (d().places[i].hindrance != Reason::none) push(Kind::hindrance, node_at(i));
+      if (d().places[i].resumes_fail) push(Kind::resumes_fail, node_at(i));
     }
     if (d().obstacle != fakes::Obstacle::none) push(Kind::obstacle, NodeId::none);
     if (d().outpaces) push(Kind::keeps_pace, NodeId::none);
@@ -225,7 +232,7 @@ void list_waits(const W& w, Push&& push) {
     push(Kind::stack_timer, t.node, t.slot, static_cast<unsigned>(t.name));
   }
   for (const NodeId n : w.no_corosync) {
-    if (awake(w, n)) push(Kind::start_corosync, n, 0u, 0u);
+    if (awake(w, n) && !goes_down(w, n)) push(Kind::start_corosync, n, 0u, 0u);
   }
   list_units(w, push);
 }

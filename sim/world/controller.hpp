@@ -10,6 +10,7 @@
 #include "sim/world/controller_loop.hpp"
 #include "sim/world/evacuation.hpp"
 #include "sim/world/guest_calls.hpp"
+#include "sim/world/host_shutdown.hpp"
 
 namespace xvm::sim {
 
@@ -137,8 +138,10 @@ void list_units(const W& w, Push&& push) {
   for (const NodeId n : NodeSet::first(w.node_count)) {
     if (w.jobs[index(n)].is_uplink_down) push(Kind::uplink_up, n, 0u, 0u);
     if (w.jobs[index(n)].lacks_memory) push(Kind::memory_freed, n, 0U, 0U);
+    if (goes_down(w, n) && awake(w, n)) push(Kind::host_look, n, 0U, 0U);
   }
   for (const NodeId n : w.stopping) {
+    if (w.jobs[index(n)].host.stage == HostStage::clearing) continue;
     if (awake(w, n) && !(w.loops[index(n)].delays_leave && runs_controller(w, n)))
       push(Kind::signal_pacemaker, n, 0u, 0u);
   }
@@ -258,9 +261,31 @@ void end_copies(W& w, NodeId n, Deeds& deeds) {
 template <PacemakerWorld W>
 void signal_pacemaker(W& w, NodeId n, Scratch& s) {
   end_supervision(w, n);
+  if (w.jobs[index(n)].host.stage == HostStage::draining && begin_clearing(w, n)) return;
   w.stopping = w.stopping.without(n);
   s.deeds.touch_all();
   tell(w, pacemaker::Shutdown{n}, s);
+}
+
+// Its host has lost power, or Pacemaker starts anew there.
+template <PacemakerWorld W>
+void lose_controller(W& w, NodeId n) {
+  end_service(w, n);
+  w.stopping = w.stopping.without(n);
+  w.jobs[index(n)].leaves = w.jobs[index(n)].gives_up_copies = false;
+  w.jobs[index(n)].host = {};
+  for (auto& control : w.controls) {
+    control.nodes[index(n)].job = {};
+    if (control.command.host == n) control.command = {};
+  }
+}
+
+template <PacemakerWorld W>
+void look_as_host(W& w, NodeId n, Scratch& s) {
+  if (shutdown_of(w, n).gives_up_copies() && !gives_up_copies(w, n)) end_copies(w, n, s.deeds);
+  if (HostLook<W>{w, n, s}.keeps_power()) return;
+  crash_host(w, n, s);
+  lose_controller(w, n);
 }
 
 template <PacemakerWorld W>
@@ -315,6 +340,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
       if (!controller_allows(w, c)) return;
       if (static_cast<JobCommand>(c.detail) == JobCommand::restore)
         return restore_job(w, c.domain, s);
+      if (static_cast<JobCommand>(c.detail) == JobCommand::power_off) begin_shutdown(w, c.node);
       return submit_job(w, c, console_of(w), s);
     case Kind::uplink_down:
     case Kind::uplink_up:
@@ -336,6 +362,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::forecast_works:
       w.no_forecast = w.no_forecast.without(c.node);
       return note_presence(w, w.unheard, s.deeds);
+    case Kind::host_look: return look_as_host(w, c.node, s);
     case Kind::copies_end: return end_copies(w, c.node, s.deeds);
     case Kind::leave_ends:
       w.jobs[index(c.node)].leaves = false;
@@ -386,18 +413,6 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
   }
 }
 
-// Its host has lost power, or Pacemaker starts anew there.
-template <PacemakerWorld W>
-void lose_controller(W& w, NodeId n) {
-  end_service(w, n);
-  w.stopping = w.stopping.without(n);
-  w.jobs[index(n)].leaves = w.jobs[index(n)].gives_up_copies = false;
-  for (auto& control : w.controls) {
-    control.nodes[index(n)].job = {};
-    if (control.command.host == n) control.command = {};
-  }
-}
-
 template <RgmWorld W>
 void follow_controller(W&, const Choice&, Deeds&) {}
 template <PacemakerWorld W>
@@ -416,6 +431,7 @@ void follow_controller(W& w, const Choice& c, Deeds& deeds) {
     if ((deeds.touched >> domain & 1u) != 0) note_circumstances(w, domain);
   }
   end_idle_evacuations(w);
+  note_disturbance(w, c);
   const bool ends_all = c.kind == Kind::crash_host || c.kind == Kind::fence;
   if (c.kind == Kind::join || (ends_all && !w.hosts[index(c.node)].up)) lose_controller(w, c.node);
 }

@@ -214,6 +214,29 @@ struct FaultLister {
       }
     }
   }
+  void on_vitality() const {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      for (const NodeId n : w.domains[d].node_list) {
+        const fakes::DomainCell& cell = w.domains[d].places[index(n)].cell;
+        if (w.domains[d].policy.heartbeat_s == 0 || !awake(w, n) || !fakes::is_steady(cell))
+          continue;
+        push(Kind::vitality, d, n, 0, 0, told(fakes::Boot::busy));
+        push(Kind::vitality, d, n, 0, 0, told(fakes::Boot::locked_up));
+      }
+    }
+  }
+  void on_resumes() const {
+    for (unsigned d = 0; d < w.domain_count && has_timed_service(w); ++d) {
+      for (const NodeId n : w.domains[d].node_list) {
+        if (!w.domains[d].places[index(n)].resumes_fail) push(Kind::resumes_fail, d, n, 0, 0, 1);
+      }
+    }
+  }
+  void on_shared_storage() const {
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      if (w.domains[d].policy.checks_outage) push(Kind::storage_outage, d, NodeId::none);
+    }
+  }
   void on_claims() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if (w.domains[d].newest.epoch > 0) push(Kind::claim_torn, d, NodeId::none);
@@ -320,6 +343,12 @@ struct FaultLister {
       case Fault::obstacle: return on_migrations();
       case Fault::guest_outpaces: return on_paces();
       case Fault::backup: return on_backups();
+      case Fault::guest_locks_up: return on_vitality();
+      case Fault::resumes_fail: return on_resumes();
+      case Fault::storage_outage: return on_shared_storage();
+      case Fault::host_shutdown:
+        if (has_timed_service(w)) on_jobs({JobCommand::power_off});
+        return;
       case Fault::claim_rolled_back: return on_records();
       case Fault::edit:
         return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});

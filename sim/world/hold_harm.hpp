@@ -29,7 +29,11 @@ HoldExcuse excuse_for_leaving(const W& w, unsigned domain, NodeId n) {
         !w.controls[d].nodes[index(n)].has_refused_stop;
     if (has_failed_stop && pacemaker_stops(w, n)) return failed_stop;
   }
-  if (hold_of(w, domain) != node::Hold::none) return unmanaged;
+  // A host that shuts down has to stop those before it tells Pacemaker.
+  const auto& host = w.jobs[index(n)].host;
+  const bool was_overlooked =
+      host.stage > HostStage::clearing && (host.on_storage >> domain & 1U) != 0;
+  if (hold_of(w, domain) != node::Hold::none) return was_overlooked ? none : unmanaged;
   const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
   return is_known || is_ahead_on(w, domain, n) ? none : moved_by_hand;
 }

@@ -35,9 +35,36 @@ struct JobOnNode {
   friend constexpr bool operator==(const JobOnNode&, const JobOnNode&) = default;
 };
 
+enum class HostStage : std::uint8_t {
+  up,
+  draining,
+  clearing,  // its storage of the guests that Pacemaker would not wait for
+  leaving,   // Pacemaker stops
+  last_guests,
+};
+
+// A host that shuts down (sim/world/host_shutdown.hpp). The sets have a bit for each guest.
+template <unsigned Nodes>
+struct HostGoingDown {
+  std::array<std::uint64_t, Nodes> to_clear{};  // by node
+  std::uint64_t retried = 0;                    // that were blocked
+  std::uint64_t unblocking = 0;                 // `xvm shutdown` runs for it
+  // For the judges.
+  std::uint64_t on_storage = 0;    // here, and no fault has kept it from being stopped
+  std::uint64_t unasked = 0;       // at the last look
+  std::uint64_t long_unasked = 0;  // ... and at the one before
+  std::uint32_t disturbed_s = 0;   // when a fault last kept a request from a guest
+
+  std::uint32_t began_s = 0;
+  std::uint32_t stage_began_s = 0;
+  HostStage stage = HostStage::up;
+  friend constexpr bool operator==(const HostGoingDown&, const HostGoingDown&) = default;
+};
+
 template <unsigned Nodes>
 struct JobsOnNode {
   jobs::Drain drain{};
+  HostGoingDown<Nodes> host{};
   std::array<jobs::NodeSettings, Nodes> decided{};
   std::array<jobs::RequestId, Nodes> ended_drains{};
   std::array<std::uint16_t, Nodes> decided_amounts{};  // of memory; 0: as it is

@@ -157,6 +157,7 @@ inline jobs::Change change_of(const Choice& c) {
     case JobCommand::force_stop: return {.command = stop, .guests = {c.domain}, .is_forced = true};
     case JobCommand::restart: return {restart, {c.domain}};
     case JobCommand::start: return {start, {c.domain}};
+    case JobCommand::power_off:
     case JobCommand::leave: return {leave, {}, n};
     case JobCommand::drain: return {drain, {}, n};
     case JobCommand::drain_with_consent: return {drain, {}, n, {true, true, true}};

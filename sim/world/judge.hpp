@@ -58,8 +58,18 @@ bool waits_as_stray(const D& d) {
          counts([](const auto& place) { return place.stray && fakes::active(place.cell); }) > 0;
 }
 
-// S6 and L5, which only a clock can judge (sim/timed/options.hpp, hidden_outages.hpp).
-enum class Timing : std::uint8_t { kept, overran, destroyed_early, hidden_outage };
+// What only a clock can judge (sim/timed).
+enum class Timing : std::uint8_t {
+  kept,
+  overran,
+  destroyed_early,
+  hidden_outage,
+  hidden_hang,
+  taken_for_hung,
+  aborted_early,
+  stall_ignored,
+  given_up_early,
+};
 
 struct Verdict {
   Broken broken{};
@@ -227,8 +237,15 @@ class Judge {
 namespace xvm {
 template <>
 struct EnumText<sim::Timing> {
-  static constexpr std::array text{"kept"sv, "S6-overran"sv, "S6-destroyed-early"sv,
-                                   "L5-hidden-outage"sv};
+  static constexpr std::array text{"kept"sv,
+                                   "S6-overran"sv,
+                                   "S6-destroyed-early"sv,
+                                   "L5-hidden-outage"sv,
+                                   "L6-hidden-hang"sv,
+                                   "S17-taken-for-hung"sv,
+                                   "S6-aborted-early"sv,
+                                   "S6-stall-ignored"sv,
+                                   "S17-given-up-early"sv};
 };
 }  // namespace xvm
 

@@ -129,11 +129,18 @@ enum class Kind : std::uint8_t {
   backup_begins,  // fault
   backup_ends,
   backup_look,  // slot: the migration that waits; detail: 1 when only the copy's time is left
+  // Only in runs with a clock, which has the agent's notes and gives the details (sim/timed).
+  vitality,        // fault: node; detail: fakes::Boot; ready: no longer
+  pulse_look,      // of a stop at a guest that was found hung
+  progress_look,   // slot: the migration; detail: CopyVerdict
+  resumes_fail,    // fault: node; detail 0: no longer
+  storage_outage,  // fault: the storage of a domain hangs on all nodes
+  host_look,       // of the units that stop with their host (sim/world/host_shutdown.hpp)
 };
 
 constexpr bool is_of_controller(Kind kind) {
   return (kind >= Kind::service_look && kind <= Kind::storage_look) ||
-         (kind >= Kind::command_look && kind <= Kind::copies_end);
+         (kind >= Kind::command_look && kind <= Kind::copies_end) || kind == Kind::host_look;
 }
 
 constexpr bool is_of_definitions(Kind kind) {
@@ -152,7 +159,8 @@ enum class JobCommand : std::uint8_t {
   drain,
   drain_with_consent,
   undrain,
-  leave,  // systemctl stop pacemaker
+  leave,      // systemctl stop pacemaker
+  power_off,  // systemctl poweroff
 };
 
 enum class Alteration : std::uint8_t {

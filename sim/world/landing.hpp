@@ -277,6 +277,9 @@ template <class W>
 CallOutcome carry_out_act(const At<W>& at, const Call& call) {
   auto& d = at.d();
   const bool own = call.node == at.node;
+  if (verb_of(call) == Verb::resume && d.places[index(call.node)].resumes_fail &&
+      at.w.hosts[index(call.node)].answers())
+    return CallOutcome::unknown;  // as the fake does for an image that is locked
   const bool silent_destroy =
       own && verb_of(call) == Verb::destroy && at.run().silent.contains(at.node);
   const bool runs = fakes::active(d.places[index(call.node)].cell);
@@ -417,10 +420,10 @@ bool begin_journey(D& d, const Call& call, bool client_lives) {
   d.journey = {};
   d.journey.migration.plan = fakes::two_phase;
   d.journey.migration.plan.live = copying_of(call) != Copying::suspended;
-  if (d.policy.post_copy) {
-    d.journey.migration.plan.if_outpaced = copying_of(call) == Copying::post_copy
-                                               ? fakes::Outpaced::post_copy
-                                               : fakes::Outpaced::given_up;
+  if (copying_of(call) == Copying::post_copy) {
+    d.journey.migration.plan.if_outpaced = fakes::Outpaced::post_copy;
+  } else if (d.policy.post_copy && !d.policy.checks_stall) {
+    d.journey.migration.plan.if_outpaced = fakes::Outpaced::given_up;
   }
   d.journey.migration.plan.obstacle = d.obstacle;
   d.journey.migration.client_lives = client_lives;
@@ -447,6 +450,7 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
     case Asked::define: land_define(at, call, deeds); break;
     case Asked::migrate:
       call.outcome = told(CallOutcome::refused);
+      at.run().has_aborted_copy = false;
       if (gives_up_copies(at.w, at.node)) break;
       call.stage = d.has_backup                   ? Stage::waiting
                    : begin_journey(d, call, true) ? Stage::working
@@ -482,6 +486,8 @@ template <class W>
 storage::Reach reach_of_storage(const At<W>& at) {
   using storage::Reach;
   if (at.place().hindrance != Reason::storage_unavailable) return Reach::readable;
+  if (at.d().policy.checks_outage && hangs_in_kernel(at.d(), at.node))
+    return at.place().is_storage_lost ? Reach::lost_here : Reach::lost;
   return spares_another(at, at.place().hindrance) ? Reach::lost_here : Reach::lost;
 }
 
@@ -502,6 +508,7 @@ void land_examination(const At<W>& at, Call& call) {
   using storage::Reach;
   const bool hangs = at.place().hindrance == Reason::storage_unavailable;
   Examined e{.reach = hangs && is_withheld(at) ? Reach::lost : reach_of_storage(at),
+             .is_lifeless = at.place().notes.is_lifeless,
              .has_waited = at.place().notes.has_waited,
              .may_resume = at.place().runs[0].life == Life::none && may_resume(care_of(at))};
   const bool waits_for_disk = std::get<Examine>(action_of(call)).waits_for_disk;

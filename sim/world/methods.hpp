@@ -100,12 +100,13 @@ bool start_is_not_over(const At<W>& at) {
 
 // The steps that seeds without the service never had are left out there, unless they matter.
 template <RgmWorld W>
-void add_examinations(const At<W>&, Setting& s) {
-  s.examines = s.retries_io;
+void add_examinations(const At<W>& at, Setting& s) {
+  s.examines = s.retries_io || at.d().policy.heartbeat_s != 0;
 }
 template <PacemakerWorld W>
 void add_examinations(const At<W>& at, Setting& s) {
-  s.examines = (at.w.has_service || s.retries_io) && at.run().method != pacemaker::Op::probe;
+  const bool matters = at.w.has_service || s.retries_io || at.d().policy.heartbeat_s != 0;
+  s.examines = matters && at.run().method != pacemaker::Op::probe;
   s.inspects_domain = at.w.has_service;
   s.may_refuse = at.w.has_service && at.run().method == pacemaker::Op::stop &&
                  !at.w.controls[at.domain].nodes[index(at.node)].history.has_failed;
@@ -466,6 +467,7 @@ void begin_run(const At<W>& at, Scratch& s) {
   auto& run = at.run();
   run.life = Life::running;
   run.machine = begin_method(setting_for(at));
+  run.doubts_life = method_for(run.method) == Method::stop && at.place().notes.is_lifeless;
   if (clears_plugin_failures(method_for(run.method))) at.place().notes.plugin_failures = 0;
   if (at.probe == 0 && method_for(run.method) != Method::validate) {
     at.place().notes.start_failed = false;

@@ -95,6 +95,20 @@ bool in_touch(const W& w, NodeId n) {
   return awake(w, n) && is_member(w, n) && !w.pacemaker.nodes[index(n)].silent;
 }
 
+template <PacemakerWorld W>
+bool goes_down(const W& w, NodeId n) {
+  return w.jobs[index(n)].host.stage != HostStage::up;
+}
+
+// `xvm shutdown` needs no cluster manager.
+template <class W>
+bool runs_methods(const W& w, NodeId n) {
+  if constexpr (PacemakerWorld<W>) {
+    if (w.jobs[index(n)].host.stage == HostStage::last_guests) return awake(w, n);
+  }
+  return in_touch(w, n);
+}
+
 // Those who have quorum, or nobody, do not know whether it is dead. In a partition each part is
 // unclean to the other one.
 template <PacemakerWorld W>

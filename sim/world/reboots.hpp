@@ -16,7 +16,7 @@ namespace xvm::sim {
 template <class D>
 bool is_well_on(const D& d, NodeId n) {
   return fakes::executing(d.places[index(n)].cell) && d.plugin == Plugin::well &&
-         !hangs_in_kernel(d, n);
+         !hangs_in_kernel(d, n) && !fakes::is_locked_up(d.places[index(n)].cell);
 }
 
 constexpr bool is_condemned_on(const Claim& claim, NodeId n) {

@@ -150,9 +150,9 @@ struct Notes {
   std::uint8_t starts = 0;     // modulo 256: PROBE_GRACE counts from the last one
   bool start_failed =
       false;  // the last start here, and no stop since (agent/guest/control/method_lock)
-  bool has_waited = false;             // see Examined
-  std::uint8_t plugin_failures = 0;    // in a row
-  std::array<std::uint8_t, 1> even{};  // always 0: no padding
+  bool has_waited = false;           // see Examined
+  std::uint8_t plugin_failures = 0;  // in a row
+  bool is_lifeless = false;          // as the clock has just found (sim/timed/guest_pulses.hpp)
   friend constexpr bool operator==(const Notes&, const Notes&) = default;
 };
 static_assert(std::has_unique_object_representations_v<Notes>);
@@ -178,8 +178,10 @@ struct RunOf {
   typename E::EngineMethod method = E::EngineMethod::none;
   std::uint8_t exit_code = 0;
   bool killed = false;
-  bool killing = false;  // the cluster manager ordered it
-  bool waited = false;   // for the lock, before it began
+  bool killing = false;           // the cluster manager ordered it
+  bool waited = false;            // for the lock, before it began
+  bool doubts_life = false;       // a stop whose guest was found hung has yet to ask it again
+  bool has_aborted_copy = false;  // by its progress
   // Of a start that waits for ADMIN.
   bool awaits_admin = false;            // its machine has not begun, or has finished
   bool gave_up_call = false;            // since its machine began
@@ -234,6 +236,8 @@ struct PlaceOf {
   bool stray = false;        // its copy came when nobody could expect it (sim/world/judge.hpp)
   bool was_member = false;   // at some time since the copy of a migration came up here
   Reason hindrance = Reason::none;  // of a boot here (R20)
+  bool resumes_fail = false;        // as when QEMU cannot lock an image
+  bool is_storage_lost = false;     // here alone, says the watcher (sim/timed/storage_outages.hpp)
   QueueOf<E> queue{};               // for runs[0]
   std::array<RunOf<E>, 2> runs{};   // [0]: start, stop, boot, validate; [1]: probe
   friend constexpr bool operator==(const PlaceOf&, const PlaceOf&) = default;
@@ -267,6 +271,10 @@ struct Policy {
   OnIoError on_io_error = OnIoError::leave;
   bool is_unconnected = false;  // peer_uri=none
   bool waits_for_admin = false;
+  // These need a clock.
+  bool checks_stall = false;      // otherwise only its timeout ends a copy
+  bool checks_outage = false;     // otherwise storage counts as lost here at once
+  std::uint16_t heartbeat_s = 0;  // 0: the guest agent is not asked
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -377,8 +385,13 @@ enum class Fault : std::uint8_t {
   memory_taken,
   // Only beside jobs, or by name.
   backup,
+  // Only in some of the runs with a clock and the service, or by name.
+  guest_locks_up,  // or is too busy to answer
+  resumes_fail,
+  storage_outage,
+  host_shutdown,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::backup) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::host_shutdown) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
@@ -432,5 +445,12 @@ template <class W>
 concept RgmWorld = W::engine == Engine::gds;
 template <class W>
 concept PacemakerWorld = W::engine == Engine::pacemaker;
+
+// A seeded run or a scenario with the service, and no search.
+template <class W>
+bool has_timed_service(const W& w) {
+  if constexpr (PacemakerWorld<W>) return w.has_service && w.version != 0;
+  return false;
+}
 
 }  // namespace xvm::sim

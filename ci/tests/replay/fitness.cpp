@@ -52,6 +52,9 @@ bool can_set(const sim::Option& o) {
     case filesystem:
     case address:
     case long_copy:
+    case heartbeat:
+    case stall_check:
+    case outage_check:
     case remote:
     case on_crash:
     case image_lock:
