@@ -265,6 +265,7 @@ constexpr std::array deeds{
     DeedRow{stop_pacemaker, "stop pacemaker on NODE", "`systemctl stop pacemaker`: our holds there end, and the node leaves", pacemaker, is(Kind::stop_pacemaker), start_pacemaker, simulated},
     DeedRow{start_pacemaker, "start pacemaker on NODE", "... and joins again, also after `kill corosync`", pacemaker, is(Kind::start_corosync), nothing, simulated},
     DeedRow{job_migrate, "job migrate DOMAIN to NODE", "`xvm migrate` submits a job, if one can do it now", pacemaker, is(Kind::job_command, JobCommand::migrate), nothing, simulated},
+    DeedRow{job_migrate_with_consent, "job migrate DOMAIN to NODE with consent", "... with `--allow-reboot`", pacemaker, is(Kind::job_command, JobCommand::migrate_with_consent), nothing, simulated},
     DeedRow{job_cancel, "job cancel DOMAIN", "`xvm migrate --cancel` of such a job", pacemaker, is(Kind::job_command, JobCommand::cancel), nothing, simulated},
     DeedRow{job_stop, "job stop DOMAIN", "`xvm stop`", pacemaker, is(Kind::job_command, JobCommand::stop), nothing, simulated},
     DeedRow{job_force_stop, "job destroy DOMAIN", "`xvm stop --force`", pacemaker, is(Kind::job_command, JobCommand::force_stop), nothing, simulated},

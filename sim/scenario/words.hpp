@@ -154,6 +154,7 @@ enum class DeedWord : std::uint8_t {
   stop_pacemaker,
   start_pacemaker,
   job_migrate,
+  job_migrate_with_consent,
   job_cancel,
   job_stop,
   job_force_stop,

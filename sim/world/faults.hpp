@@ -289,7 +289,7 @@ struct FaultLister {
       for (const JobCommand command : commands) {
         Choice c{.kind = Kind::job_command, .domain = d, .detail = told(command)};
         const bool is_of_node = command >= JobCommand::drain;
-        if (!is_of_node && command != JobCommand::migrate) {
+        if (!is_of_node && command > JobCommand::migrate_with_consent) {
           if (controller_allows(w, c)) list.push(c);
         } else if (!is_of_node || d == 0 || command == JobCommand::undrain) {
           for (const NodeId n : w.domains[d].node_list) {
@@ -368,7 +368,10 @@ struct FaultLister {
       case Fault::uplink_down: return on_services(Kind::uplink_down);
       case Fault::memory_taken: return on_services(Kind::memory_taken);
       case Fault::forecast_fails: return on_services(Kind::forecast_fails);
-      case Fault::job_migrate: return on_jobs({JobCommand::migrate, JobCommand::cancel});
+      case Fault::job_migrate:
+        // The search of a job leaves its restart out.
+        if (has_timed_service(w)) on_jobs({JobCommand::migrate_with_consent});
+        return on_jobs({JobCommand::migrate, JobCommand::cancel});
       case Fault::job_stop:
         return on_jobs({JobCommand::stop, JobCommand::force_stop, JobCommand::start,
                         JobCommand::restart, JobCommand::restore});

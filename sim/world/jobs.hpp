@@ -153,6 +153,7 @@ inline jobs::Change change_of(const Choice& c) {
   const auto n = static_cast<jobs::Node>(c.node);
   switch (static_cast<JobCommand>(c.detail)) {
     case JobCommand::migrate: return {migrate, {c.domain}, n};
+    case JobCommand::migrate_with_consent: return {migrate, {c.domain}, n, {.reboot = true}};
     case JobCommand::cancel: return {cancel_migration, {c.domain}};
     case JobCommand::stop: return {stop, {c.domain}};
     case JobCommand::force_stop: return {.command = stop, .guests = {c.domain}, .is_forced = true};

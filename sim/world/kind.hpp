@@ -150,6 +150,7 @@ constexpr bool is_of_definitions(Kind kind) {
 // What Kind::job_command stands for.
 enum class JobCommand : std::uint8_t {
   migrate,
+  migrate_with_consent,
   cancel,
   stop,
   force_stop,
