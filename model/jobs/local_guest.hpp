@@ -115,6 +115,7 @@ struct GuestMemory {
   std::int64_t held_s = 0;    // since when it has our hold
   std::int64_t marked_s = 0;  // ... or our constraint
   std::int64_t rested_s = 0;  // since when Pacemaker has had no wish to move it from this node
+  std::int64_t freed_s = 0;   // when its last hold ended
 
   std::uint64_t checked_in = 0;  // the circumstances in which the hold was last checked to the end
   std::int64_t check_s = 0;      // when that is due in the same ones
