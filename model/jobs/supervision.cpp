@@ -17,6 +17,10 @@ constexpr std::int64_t check_every_s = 60;
 constexpr std::int64_t revise_every_s = 5;
 constexpr std::int64_t next_node_s = 5;
 constexpr std::int64_t first_retry_s = 60;
+// The longest pause after a migration that fails at once. A failed copy is repeated less often,
+// because Pacemaker can do nothing else meanwhile.
+constexpr std::int64_t cheap_retry_s = 300;
+constexpr std::int64_t pause_per_attempt = 10;
 // Longer than another guest's hold keeps this one in its place between two of its attempts.
 constexpr std::int64_t shortest_rest_s = 30;
 constexpr std::int64_t first_adoption_s = 30;
@@ -81,6 +85,7 @@ class Supervisor : GuestLook {
       return !n.is_member && !n.is_unclean && !n.is_pending;
     };
     note_since(has_node(has_left), memory.left_s, now_s);
+    if (!is_held() && memory.held_s != 0) memory.freed_s = now_s;
     note_since(is_held(), memory.held_s, now_s);
     note_since(is_ours(settings.constraint), memory.marked_s, now_s);
     // The attempts belong to one move, whichever node has ended its last hold, and for what reason.
@@ -269,11 +274,13 @@ class Supervisor : GuestLook {
     return false;
   }
 
-  // Each other node gets its turn at once; after that the pauses double.
+  // Each other node gets its turn at once; after that the pauses double, as far as the cost of an
+  // attempt warrants: the guest stays unmanaged for that long after the cause has gone.
   bool retry_is_due() {
     if (has_untried_node() && memory.retry.next_s == 0) memory.retry.next_s = now_s + next_node_s;
-    return !has_pending_action(s) &&
-           is_due(memory.retry, first_retry_s, longest_supervision_pause_s);
+    const std::int64_t longest_s = std::clamp(pause_per_attempt * (memory.held_s - memory.freed_s),
+                                              cheap_retry_s, longest_supervision_pause_s);
+    return !has_pending_action(s) && is_due(memory.retry, first_retry_s, longest_s);
   }
 
   // No guest is given up, and what was no fault of this node does not count against it.

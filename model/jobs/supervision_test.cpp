@@ -87,7 +87,20 @@ TEST_F(Supervision, AHeldGuestTriesEachOtherNodeAtOnceAndThenEverLater) {
   std::int64_t last_s = 0;
   for (const std::int64_t at_s : releases_in(3'000))
     pauses_min.push_back((at_s - std::exchange(last_s, at_s)) / 60);
-  EXPECT_THAT(pauses_min, ElementsAre(0, 0, 1, 2, 4, 8, 15, 15));
+  EXPECT_THAT(pauses_min, ElementsAre(0, 0, 1, 2, 4, 5, 5, 5, 5, 5, 5, 5, 5));
+}
+
+TEST_F(Supervision, ACopyThatHasFailedIsRepeatedLessOftenThanARefusal) {
+  hold();
+  forecast = migrates_away;
+  releases_in(3'000);
+  guest() = {.nodes = 1, .is_pending = true, .place = Place::member, .is_busy = true};
+  s.plan = {migrates_away};
+  releases_in(120);
+  guest() = {.nodes = 1, .place = Place::member};
+  s.plan = {{}};
+  hold();
+  EXPECT_THAT(releases_in(1'600), ElementsAre(testing::Ge(600), testing::Ge(1'500)));
 }
 
 TEST_F(Supervision, ANewMoveHasNewAttemptsWhoeverHasEndedTheLastHold) {
@@ -114,7 +127,7 @@ TEST_F(Supervision, AttemptsOutlastAMomentInWhichTheGuestMayStay) {
   EXPECT_GT(local().memory.attempts, attempts);
   hold();
   forecast = migrates_away;
-  EXPECT_THAT(releases_in(600), IsEmpty());
+  EXPECT_THAT(releases_in(290), IsEmpty());
 }
 
 TEST_F(Supervision, AHoldIsCheckedAtOnceWhenANodeIsLost) {
