@@ -53,6 +53,17 @@ bool is_switched_alive(const StopView& v, StopIntent intent) {
   return may_migrate(v.setting, sound, intent, Seen::executing);
 }
 
+// The claims say that the guest has ended, so a paused copy may be stale. It can neither migrate
+// nor be adopted: whoever resumed it later could write old data to the disks. This node's own
+// memory of a newer claim counts for it, since a person may have paused the guest.
+bool is_disowned(const StopView& v) {
+  const bool has_ended =
+      v.claim.state == ClaimState::released || v.claim.state == ClaimState::condemned;
+  const bool was_ours =
+      is_behind(v.claim, v.setting) && v.setting.last_seen.held_by(v.setting.self);
+  return v.here == Seen::paused && v.admin_readable && has_ended && !was_ours && !v.migration_spent;
+}
+
 StopVerdict judge_hand_over(const StopView& v) {
   const NodeId target = v.setting.hand_over_to;
   const bool moved = v.claim.migrated_away_from(v.setting.self) && !v.claim.unsettled();
@@ -70,7 +81,8 @@ StopVerdict judge_hand_over(const StopView& v) {
   }
   // It may well run at the target of a migration that could not be settled.
   const Reason gone = v.claim.unsettled() ? Reason::unsettled : Reason::nowhere;
-  if (proves_inactive(v.here)) return {StopMove::fail, gone, target};
+  // R24: neither is worth a hold.
+  if (proves_inactive(v.here) || is_disowned(v)) return {StopMove::fail, gone, target};
   // Its shutdown, which Pacemaker orders next, may serve nobody.
   if (wanted && sound && !v.admin_readable) return {StopMove::ask_elsewhere, Reason::none, target};
   return {StopMove::fail, Reason::migration_failed, target};

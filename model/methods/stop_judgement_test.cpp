@@ -12,12 +12,12 @@ std::size_t claim_word(const Claim& c) {
   const bool ours = c.owner == self || c.other == self;
   if (unfinished(c) && c.state == ClaimState::held && c.other == self) return 3;
   if (unfinished(c)) return ours ? 4 : 5;
-  if (c.state != ClaimState::held) return 6;
+  if (c.state != ClaimState::held) return c.state == ClaimState::none ? 6 : 7;
   if (c.owner == self) return 0;
   return c.other == self ? 1 : 2;
 }
 const Column claim_column{
-    "claim", {"self", "away", "elsewhere", "away-owed", "open-us", "open-them", "unheld"}};
+    "claim", {"self", "away", "elsewhere", "away-owed", "open-us", "open-them", "none", "ended"}};
 
 bool wants_to_move(const StopView& v) {
   if (v.setting.failover == FailoverType::normal || !is_sound(v)) return false;
@@ -92,6 +92,7 @@ Table hand_over_table() {
     OFF        away      *     *       *     *        *   *      *        *    *       *         -> finish migrated-away OWNER    ; R12: called again after a good one
     OFF        OPEN      *     *       *     *        *   *      *        *    *       *         -> fail unsettled TARGET         ; it may run at the target
     OFF        *         *     *       *     *        *   *      *        *    *       *         -> fail nowhere TARGET           ; R6: on neither side
+    paused     ended     yes   *       no    *        *   *      *        *    *       *         -> fail nowhere TARGET           ; R24: this copy is worth no hold
     *          !OPEN     yes   *       no    yes      *   *      *        *    *       *         -> migrate none TARGET
     *          *         no    *       *     yes      *   *      *        *    *       *         -> ask-elsewhere none TARGET    ; R16: is the shutdown that follows for nothing?
     *          *         *     *       *     *        *   *      *        *    *       *         -> fail migration-failed TARGET  ; R6: error for a Pacemaker hand-over
@@ -125,6 +126,20 @@ TEST(JudgeStop, FollowsItsTableInEveryCombination) {
 
 TEST(JudgeStop, FollowsTheTableOfAHandOverInEveryCombination) {
   expect_the_written_verdict(Method::hand_over, hand_over_table());
+}
+
+TEST(JudgeStop, DisownsNoPausedGuestThatItsNodeRemembersAsItsOwn) {
+  const Claim ended{.epoch = 2, .state = ClaimState::released, .owner = peer};
+  const Facts facts{.readable = true, .members = three};
+  const auto reason_after = [&](std::uint32_t epoch) {
+    const Setting setting{.method = Method::hand_over,
+                          .self = self,
+                          .nodes = three,
+                          .last_seen = {.epoch = epoch, .state = ClaimState::held, .owner = self}};
+    return judge_stop({setting, facts, ended, true, Seen::paused, false, false}).reason;
+  };
+  EXPECT_EQ(reason_after(1), Reason::nowhere);
+  EXPECT_EQ(reason_after(3), Reason::migration_failed);
 }
 
 }  // namespace
