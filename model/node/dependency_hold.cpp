@@ -107,6 +107,20 @@ bool keeps_guest_down(DependencyGraph graph) {
   });
 }
 
+// After find_relations(). Once it runs again, Pacemaker would stop it under the held guest at
+// anybody's request, until a controller has revised the holds.
+std::optional<std::size_t> needed_guest_left_out(DependencyGraph graph) {
+  for (const Dependency& d : graph.dependencies) {
+    const ClusterResource& r = graph.resources[d.dependent];
+    const ClusterResource& needed = graph.resources[d.needed];
+    const bool is_left_out =
+        needed.relation == Relation::none && !is_ours(needed.hold) && !needed.stays_unmanaged;
+    if (d.tie == Tie::order && r.relation != Relation::none && r.nodes != 0 && is_left_out)
+      return d.needed;
+  }
+  return std::nullopt;
+}
+
 void extend_hold(DependencyGraph graph, std::size_t guest) {
   find_relations(graph, guest);
   for (std::size_t i = 0; i < graph.resources.size(); ++i) {
@@ -198,6 +212,7 @@ HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest)
   g.is_settled = false;
   g.is_migrating = true;
   find_relations(graph, guest);
+  const std::optional<std::size_t> left_out = needed_guest_left_out(graph);
   g = settled;
   const auto left_behind = std::ranges::find_if(graph.resources, [](const ClusterResource& r) {
     return r.relation != Relation::none && r.node_stops && r.hold == Hold::none &&
@@ -211,7 +226,9 @@ HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest)
     if (!r.is_guest && r.planned == Planned::other && r.nodes != 0 && r.stops_on == 0)
       r.planned = Planned::nothing;
   }
-  return find_obstacle(graph, guest);
+  const HoldObstacle obstacle = find_obstacle(graph, guest);
+  if (left_out && obstacle.cost < HoldCost::is_partial) return {HoldCost::is_partial, *left_out};
+  return obstacle;
 }
 
 HoldVerdict judge_new_hold(const HoldRequest& r) {
@@ -220,24 +237,29 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
   // The stop would have to kill a guest that libvirt cannot reach, or one that is in transit.
   const bool would_be_killed = r.reason == Reason::self_unknown || r.reason == Reason::unsettled;
   if (r.cost == HoldCost::overfills && !would_be_killed) return no_hold;
+  // Only a controller can complete such a hold, and the resource agent cannot tell whether one is
+  // at work. The order has Pacemaker reboot what needs that guest anyway.
+  const bool is_by_controller = r.cause >= HoldCause::interruption;
+  if (r.cost == HoldCost::is_partial && !would_be_killed && !is_by_controller) return no_hold;
   // Otherwise the hold ends within seconds.
   const bool must_leave = r.planned != Planned::nothing && (r.is_drained || !is_ours(r.constraint));
   if (r.cost == HoldCost::none || !must_leave || would_be_killed ||
       r.cause == HoldCause::cancellation) {
     return HoldVerdict::hold;
   }
-  if (r.cost == HoldCost::keeps_down) {
-    if (is_stranded(r.reason)) return HoldVerdict::hold;
-    // Once: the pin shows that it has had this chance. So does a failed migration.
-    if (r.has_untried_target && r.constraint == Constraint::none &&
-        (r.cause != HoldCause::refused_stop || !r.has_failed_migration)) {
-      return HoldVerdict::hold_and_pin;
-    }
-  }
+  if (r.cost == HoldCost::keeps_down && is_stranded(r.reason)) return HoldVerdict::hold;
+  const bool has_failed = r.cause == HoldCause::failed_migration ||
+                          (r.cause == HoldCause::refused_stop && r.has_failed_migration);
   // A hold that blocks gives way as soon as the guest is settled, and its migration is then tried.
-  const bool is_untried = r.cause == HoldCause::refused_stop && !r.has_failed_migration &&
-                          r.cost == HoldCost::blocks && r.planned == Planned::migrate;
-  return r.cause == HoldCause::interruption || is_untried ? HoldVerdict::hold : no_hold;
+  const bool is_untried = !has_failed && r.cost == HoldCost::blocks &&
+                          (r.cause != HoldCause::refused_stop || r.planned == Planned::migrate);
+  if (is_untried) return HoldVerdict::hold;
+  // Once: the pin shows that it has had this chance. So does a stop after a failed migration.
+  if (allows_another_target(r.cost) && r.has_untried_target && r.constraint == Constraint::none &&
+      (r.cause != HoldCause::refused_stop || !has_failed)) {
+    return HoldVerdict::hold_and_pin;
+  }
+  return r.cause >= HoldCause::arrival ? HoldVerdict::hold : no_hold;
 }
 
 void forecast_holds(DependencyGraph graph, std::size_t guest) {

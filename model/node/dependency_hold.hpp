@@ -118,6 +118,7 @@ enum class HoldCost : std::uint8_t {
   none,
   keeps_down,    // the guest's address, or another guest, cannot run beside the hold
   blocks,        // Pacemaker has to start, stop or recover a resource that would be held
+  is_partial,    // a guest that a held one needs is down, and cannot be held until it runs again
   overfills,     // Pacemaker would give the memory of a held guest to another one
   blocks_leave,  // Pacemaker would leave such a resource behind on a node where it stops
   is_ignored,    // Pacemaker would stop what the guest needs all the same
@@ -146,7 +147,8 @@ HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest)
 enum class HoldCause : std::uint8_t {
   failed_migration,
   refused_stop,
-  interruption,  // of a migration that may well work next time
+  arrival,       // see judge_arrival()
+  interruption,  // by a controller, of a migration that may well work next time
   cancellation,
 };
 
@@ -187,6 +189,11 @@ enum class HoldVerdict : std::uint8_t {
 };
 
 constexpr bool is_hold(HoldVerdict verdict) { return verdict >= HoldVerdict::hold; }
+
+// What such a hold delays can wait for one more migration.
+constexpr bool allows_another_target(HoldCost cost) {
+  return cost == HoldCost::keeps_down || cost == HoldCost::blocks;
+}
 
 HoldVerdict judge_new_hold(const HoldRequest& request);
 

@@ -244,6 +244,39 @@ TEST(NewHold, ThatBlocksIsTakenOnceForAGuestThatHasNotTriedToMigrate) {
   EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
 }
 
+TEST(NewHold, ThatBlocksIsTakenOnceMoreAfterAFailedMigration) {
+  HoldRequest request{.cost = HoldCost::blocks, .has_untried_target = true};
+  EXPECT_EQ(judge_new_hold(request), HoldVerdict::hold_and_pin);
+  request.constraint = Constraint::temporary;
+  EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
+}
+
+TEST_F(HeldWithDependencies, IsPartialWhileANeededGuestIsDown) {
+  r[app].hold = Hold::retry;
+  r[app].is_settled = true;
+  r[db] = {.is_guest = true, .nodes = 1, .place = Place::member, .is_failed = true};
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, app).cost, HoldCost::is_partial);
+  r[db] = {.hold = Hold::dependency, .is_guest = true};
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, app).cost, HoldCost::is_partial);
+  dependencies.back().tie = Tie::optional_order;
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, app).cost, HoldCost::none);
+}
+
+TEST(NewHold, ThatIsPartialIsTakenOnlyByAControllerOrToPreventAKill) {
+  using enum HoldCause;
+  HoldRequest request{.cost = HoldCost::is_partial, .is_drained = false};
+  for (const HoldCause cause : {failed_migration, refused_stop, arrival}) {
+    request.cause = cause;
+    EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
+  }
+  for (const HoldCause cause : {interruption, cancellation}) {
+    request.cause = cause;
+    EXPECT_EQ(judge_new_hold(request), HoldVerdict::hold);
+  }
+  EXPECT_EQ(judge_new_hold({.reason = Reason::unsettled, .cost = HoldCost::is_partial}),
+            HoldVerdict::hold);
+}
+
 TEST(NewHold, IsNeverTakenWhereStorageWouldBeStoppedOrLeftBehind) {
   for (const HoldCost cost : {HoldCost::blocks_leave, HoldCost::is_ignored}) {
     EXPECT_EQ(judge_new_hold({.cause = HoldCause::cancellation, .cost = cost}), HoldVerdict::none);
