@@ -215,6 +215,8 @@ std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
     case node::HoldCost::blocks:
       return fmt::format("a hold would keep Pacemaker from starting, stopping or recovering {}",
                          id);
+    case node::HoldCost::is_partial:
+      return fmt::format("a hold would have to extend to {}, which has failed or is down", id);
     case node::HoldCost::overfills:
       return fmt::format(
           "{} has to make room for another guest, or its node would run out of memory", id);

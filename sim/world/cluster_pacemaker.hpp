@@ -414,7 +414,7 @@ void secure_arrival(const At<W>& at, Scratch& s) {
                                          p.nodes[index(at.node)].shuts_down})) {
     case node::ArrivalMove::pin: return pin(at.w, at.domain, cell.target, s);
     case node::ArrivalMove::hold:
-      take_hold(at.w, {.domain = at.domain, .host = at.node, .home = cell.target}, s);
+      take_hold(at.w, {at.domain, node::HoldCause::arrival, at.node, cell.target}, s);
       return;
     case node::ArrivalMove::none: return;
   }

@@ -80,8 +80,7 @@ class HoldAttempts {
     const node::Constraint constraint =
         owner_of_constraint(move_constraint_of(cib, hold_.resource));
     // Only the holds of guests with dependencies are revised, which tries the pin.
-    if (has_dependencies_ && obstacle.cost == node::HoldCost::keeps_down)
-      pin_ = untried_target(cib);
+    if (has_dependencies_ && allows_another_target(obstacle.cost)) pin_ = untried_target(cib);
     const node::HoldVerdict verdict = node::judge_new_hold(
         {.cause = hold_.cause,
          .reason = hold_.reason,

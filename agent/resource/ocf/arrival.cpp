@@ -37,8 +37,9 @@ std::string secure_arrival(const CrmClient& crm, const std::string& resource,
        .node_stops = stops(source) || stops(target)});
   const bool holds = move == node::ArrivalMove::hold;
   if (move == node::ArrivalMove::none || (!holds && has_constraint)) return {};
-  const std::string trouble = holds ? take_hold(crm, {.resource = resource, .home = target}).error
-                                    : add_pin(crm.cib(), resource, target);
+  const std::string trouble =
+      holds ? take_hold(crm, {resource, node::HoldCause::arrival, target}).error
+            : add_pin(crm.cib(), resource, target);
   if (!trouble.empty()) {
     return "the cluster has changed during the migration, and Pacemaker may restart the guest: " +
            trouble;
