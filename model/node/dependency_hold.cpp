@@ -228,6 +228,12 @@ HoldObstacle find_obstacle_to_new_hold(DependencyGraph graph, std::size_t guest)
   }
   const HoldObstacle obstacle = find_obstacle(graph, guest);
   if (left_out && obstacle.cost < HoldCost::is_partial) return {HoldCost::is_partial, *left_out};
+  const auto blocks_other_work = [](const ClusterResource& r) {
+    const bool awaits_stop = r.is_guest && r.is_failed && r.relation == Relation::dependent;
+    return cost_of_holding(r) == HoldCost::blocks && !awaits_stop;
+  };
+  if (obstacle.cost == HoldCost::blocks && std::ranges::none_of(graph.resources, blocks_other_work))
+    return {HoldCost::delays_stop, obstacle.resource};
   return obstacle;
 }
 
@@ -251,7 +257,8 @@ HoldVerdict judge_new_hold(const HoldRequest& r) {
   const bool has_failed = r.cause == HoldCause::failed_migration ||
                           (r.cause == HoldCause::refused_stop && r.has_failed_migration);
   // A hold that blocks gives way as soon as the guest is settled, and its migration is then tried.
-  const bool is_untried = !has_failed && r.cost == HoldCost::blocks &&
+  const bool blocks = r.cost == HoldCost::delays_stop || r.cost == HoldCost::blocks;
+  const bool is_untried = !has_failed && blocks &&
                           (r.cause != HoldCause::refused_stop || r.planned == Planned::migrate);
   if (is_untried) return HoldVerdict::hold;
   // Once: the pin shows that it has had this chance. So does a stop after a failed migration.

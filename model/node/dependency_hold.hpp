@@ -117,6 +117,7 @@ void find_relations(DependencyGraph graph, std::size_t guest);
 enum class HoldCost : std::uint8_t {
   none,
   keeps_down,    // the guest's address, or another guest, cannot run beside the hold
+  delays_stop,   // of a dependent guest that seems to have failed: only its stop finds out
   blocks,        // Pacemaker has to start, stop or recover a resource that would be held
   is_partial,    // a guest that a held one needs is down, and cannot be held until it runs again
   overfills,     // Pacemaker would give the memory of a held guest to another one
@@ -192,7 +193,7 @@ constexpr bool is_hold(HoldVerdict verdict) { return verdict >= HoldVerdict::hol
 
 // What such a hold delays can wait for one more migration.
 constexpr bool allows_another_target(HoldCost cost) {
-  return cost == HoldCost::keeps_down || cost == HoldCost::blocks;
+  return cost == HoldCost::keeps_down || cost == HoldCost::delays_stop;
 }
 
 HoldVerdict judge_new_hold(const HoldRequest& request);

@@ -244,8 +244,18 @@ TEST(NewHold, ThatBlocksIsTakenOnceForAGuestThatHasNotTriedToMigrate) {
   EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
 }
 
-TEST(NewHold, ThatBlocksIsTakenOnceMoreAfterAFailedMigration) {
-  HoldRequest request{.cost = HoldCost::blocks, .has_untried_target = true};
+TEST_F(HeldWithDependencies, OnlyDelaysTheStopOfANeighbourThatSeemsToHaveFailed) {
+  dependencies.back().tie = Tie::colocation;
+  r[app].is_failed = true;
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, db).cost, HoldCost::delays_stop);
+  r[fs].is_failed = true;
+  EXPECT_EQ(find_obstacle_to_new_hold({r, dependencies}, db).cost, HoldCost::blocks);
+}
+
+TEST(NewHold, ThatDelaysAStopIsTakenOnceMoreAfterAFailedMigration) {
+  EXPECT_EQ(judge_new_hold({.cost = HoldCost::blocks, .has_untried_target = true}),
+            HoldVerdict::none);
+  HoldRequest request{.cost = HoldCost::delays_stop, .has_untried_target = true};
   EXPECT_EQ(judge_new_hold(request), HoldVerdict::hold_and_pin);
   request.constraint = Constraint::temporary;
   EXPECT_EQ(judge_new_hold(request), HoldVerdict::none);
