@@ -212,6 +212,7 @@ std::string HoldGraph::explain(const node::HoldObstacle& obstacle) const {
       if (resources_[obstacle.resource].is_guest)
         return fmt::format("a hold would keep {} from running", id);
       return fmt::format("{} must run with it, and cannot run on this node now", id);
+    case node::HoldCost::delays_stop:
     case node::HoldCost::blocks:
       return fmt::format("a hold would keep Pacemaker from starting, stopping or recovering {}",
                          id);
