@@ -2,6 +2,7 @@
 
 #include "model/node/stop_refusal.hpp"
 
+#include <algorithm>
 #include <bit>
 #include <utility>
 
@@ -258,10 +259,12 @@ class Reviewer {
     }
   }
 
-  // On a node that stops, no later review follows.
+  // A node that stops cannot wait for a later review. None follows there, and the dependents on it
+  // cannot be held, so Pacemaker repeats invalid transitions for as long as it sees two copies.
   void refresh(node::StaleHistory stale) {
-    const bool is_last =
-        review_.purpose == HoldPurpose::let_move && stale == node::StaleHistory::on_member;
+    const bool node_stops = review_.purpose == HoldPurpose::let_move ||
+                            std::ranges::any_of(s_.nodes, &NodeState::is_stopping);
+    const bool is_last = node_stops && stale == node::StaleHistory::on_member;
     review_.has_refreshed && !is_last ? repeat_soon(ReviewEnd::not_probed) : g_.call(Call::refresh);
   }
 
