@@ -40,7 +40,7 @@ struct ShutdownTable : TableOf<ShutdownTable> {
   static bool can_listen(const Context& c, const Observed& e) {
     return !is_seen_inactive(c, e) && !is_beyond_grace(c, e);
   }
-  // The stop has judged a paused copy, and might have refused to stop a guest that runs.
+  // The stop has judged a paused copy or none, and might have refused to stop a guest that runs.
   static bool was_resumed(const Context& c, const Observed& e) {
     return c.setting.may_refuse && c.suspended && is_seen_executing(c, e);
   }

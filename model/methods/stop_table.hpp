@@ -73,9 +73,12 @@ struct StopTable : TableOf<StopTable> {
     // At the target only a new error tells ON_IO_ERROR that the pause is not an administrator's.
     const bool stays_paused = view.suspended || (view.waits_for_disk && !c.setting.retries_io);
     // libvirt resumes a guest that is in transit, and a person one that is paused for any reason.
-    const bool may_be_resumed =
-        verdict.move == StopMove::bring_down && view.may_refuse && is_paused_copy(view.here);
-    c.suspended = (stays_paused && verdict.move == StopMove::migrate) || may_be_resumed;
+    // One that is off may have a boot waiting in its hypervisor (R14).
+    const bool is_idle = verdict.move == StopMove::bring_down
+                             ? is_paused_copy(view.here)
+                             : verdict.move == StopMove::clean && !view.shutdown_begun;
+    const bool may_come_to_life = is_idle && view.may_refuse;
+    c.suspended = (stays_paused && verdict.move == StopMove::migrate) || may_come_to_life;
     c.move = static_cast<std::uint8_t>(verdict.move);
     c.reason = verdict.reason;
     c.subject = verdict.node;
