@@ -284,13 +284,13 @@ constexpr std::array deeds{
     DeedRow{memory_freed, "memory of NODE is freed", "... and ends", pacemaker, is(Kind::memory_freed), nothing, simulated},
     DeedRow{backup_begins, "backup of DOMAIN begins", "a migration has to wait for it, or cancel it", both, is(Kind::backup_begins), backup_ends, simulated},
     DeedRow{backup_ends, "backup of DOMAIN ends", "... by itself", both, is(Kind::backup_ends), nothing, simulated},
-    DeedRow{guest_locks_up, "guest DOMAIN on NODE locks-up", "its kernel does nothing at all, and libvirt calls it running", both, is(Kind::vitality, fakes::Boot::locked_up), guest_responds, simulated},
+    DeedRow{guest_locks_up, "guest DOMAIN on NODE locks-up", "its kernel does nothing, and libvirt calls it running", both, is(Kind::vitality, fakes::Boot::locked_up), guest_responds, simulated},
     DeedRow{guest_is_busy, "guest DOMAIN on NODE is-busy", "it works, but its guest agent does not answer", both, is(Kind::vitality, fakes::Boot::busy), guest_responds, simulated},
     DeedRow{guest_responds, "guest DOMAIN on NODE responds", "... both are over", both, is(Kind::vitality, fakes::Boot::ready), nothing, simulated},
     DeedRow{resumes_fail, "resumes of DOMAIN on NODE fail", "as when QEMU cannot lock an image there", both, is(Kind::resumes_fail, 1), resumes_work, simulated},
     DeedRow{resumes_work, "resumes of DOMAIN on NODE work", "... and no longer", both, is(Kind::resumes_fail, 0), nothing, simulated},
     DeedRow{storage_outage, "storage of DOMAIN hangs everywhere", "it is late on every node, until it is ready there", both, is(Kind::storage_outage), nothing, simulated},
-    DeedRow{shut_down_host, "shut down NODE", "`systemctl poweroff`: it loses power when its guests are off, or after 30 minutes", pacemaker, is(Kind::job_command, JobCommand::power_off), nothing, simulated},
+    DeedRow{shut_down_host, "shut down NODE", "`systemctl poweroff`: it is off after its guests, or after 30 minutes", pacemaker, is(Kind::job_command, JobCommand::power_off), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on

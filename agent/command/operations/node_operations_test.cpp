@@ -176,6 +176,7 @@ TEST_F(NodeOperation, NamesTheLaterGuestsOfOneThatItHadToReboot) {
     if (line.find("rebooting it") != std::string::npos) cluster.run("cp succeed happen");
   };
   DrainOrder drain = drain_of_n1(Leaving::moves);
+  order.access.obstacle = [](const Options&, const std::string&) { return std::string(); };
   drain.has_booted = [](const std::string&) { return true; };
   drain.consent.reboot = true;
   EXPECT_THAT(drain_node(drain, order).warnings,

@@ -187,7 +187,7 @@ TEST_F(SwitchByPacemaker, ReportsARebootAlthoughTheConfigurationCannotBeRead) {
 
 TEST_F(SwitchByPacemaker, ClaimsNoArrivalThatNobodyConfirms) {
   fail_after_the_move("crm_simulate");
-  order.timeout_s = 2;
+  order.timeout_s = 5;
   EXPECT_THAT(switch_over(order).error, HasSubstr("crm_simulate"));
 }
 

@@ -54,7 +54,7 @@ start_over() {
   for guest in web db; do
     on n1 timeout 300 xvm migrate "$guest" n1 &
     within 120 hurried runs_on "$guest" n1
-    within 60 is_settled
+    within 60 hurried is_settled
   done
   rests
 }
