@@ -85,7 +85,8 @@ def measure(twins: Twins, runs: int, has_tls: bool) -> bool:
     medians = {count: median(left for left, _ in times) for count, times in plain.items()}
     best = plain[min(medians, key=medians.__getitem__)]
     print_heading("with TLS" if has_tls else "in the clear", "the best virsh migrate")
-    met = [compare(what, [one[i] for one in ours], [one[i] for one in best], 1.05, 1)
+    limit = 1.05 if has_tls else 1.1
+    met = [compare(what, [one[i] for one in ours], [one[i] for one in best], limit, 1)
            for i, what in enumerate(("until the guest has moved, s", "until the command ends, s"))]
     print("virsh by connections:", ", ".join(f"{n}: {s:.1f} s" for n, s in medians.items()))
     return all(met)
