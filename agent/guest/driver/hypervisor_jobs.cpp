@@ -244,7 +244,9 @@ Job ProductionJobs::make(const AskWitness& a) {
       [h = own ? hypervisors_.at(a.node) : nullptr, t = tools_, node = a.node, own]() -> Answer {
         if (!own)
           return {Witnessed{node, Witness::unknown}, "cannot check the emulator of another node"};
-        return {Witnessed{node, witness_for(t.method, ask_witness(t, h), has_open_call(t))}};
+        // First, or a boot that ends between the two questions would escape both.
+        const bool is_call_open = has_open_call(t);
+        return {Witnessed{node, witness_for(t.method, ask_witness(t, h), is_call_open)}};
       }};
 }
 
