@@ -30,7 +30,8 @@ std::string digest_of_question(const std::string& cib, ScheduleDetail detail) {
 
 bool depends_on_time(std::string_view cib) {
   return cib.find("fail-count-") != std::string_view::npos ||
-         cib.find("<date_expression") != std::string_view::npos;
+         cib.find("<date_expression") != std::string_view::npos ||
+         cib.find("shutdown-lock-limit") != std::string_view::npos;  // a lock expires too
 }
 
 Schedule ScheduleCache::answer(const std::string& cib, ScheduleDetail detail,

@@ -36,7 +36,8 @@ TEST_F(KeptSchedules, OutlastAJobsMarkButNoOtherChange) {
 }
 
 TEST_F(KeptSchedules, AreNoneThatTheTimeCanChange) {
-  for (const char* status : {"<nvpair name='fail-count-web#start_0'/>", "<date_expression/>"}) {
+  for (const char* status : {"<nvpair name='fail-count-web#start_0'/>", "<date_expression/>",
+                             "<nvpair name='shutdown-lock-limit'/>"}) {
     EXPECT_TRUE(asks(1, "", status));
     EXPECT_TRUE(asks(1, "", status));
   }
