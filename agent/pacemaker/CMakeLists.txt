@@ -32,6 +32,7 @@ xvm_room(agent_crm
     schedule.cpp
     schedule_cache.cpp
     transient_amounts.cpp
+    transition_graph.cpp
   LINKS xvm_agent_files xvm_model pugixml::pugixml fmt::fmt ${CMAKE_DL_LIBS})
 xvm_test(agent_crm_test
   SOURCES
@@ -50,4 +51,5 @@ xvm_test(agent_crm_test
     private_attribute_test.cpp
     probe_history_test.cpp
     schedule_cache_test.cpp
+    transition_graph_test.cpp
   LINKS xvm_agent_ocf)

@@ -2,6 +2,7 @@
 
 #include "agent/pacemaker/live_cib.hpp"
 #include "agent/pacemaker/schedule_cache.hpp"
+#include "agent/pacemaker/transition_graph.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -9,6 +10,7 @@
 
 #include <algorithm>
 #include <ctime>
+#include <fstream>
 #include <future>
 #include <map>
 #include <sstream>
@@ -130,17 +132,22 @@ std::string without_validation(std::string cib) {
 
 Schedule run_scheduler(const CrmClient& crm, const std::string& cib, ScheduleDetail detail) {
   const Descriptor input = text_as_input(without_validation(cib));
-  if (!input.valid()) return {.trouble = "out of memory for a copy of the configuration"};
-  std::vector<std::string> words{"--xml-pipe", "--output-as=xml"};
-  words.emplace_back(detail == ScheduleDetail::probes ? "--simulate" : "--run");
+  const Descriptor graph = text_as_input("");
+  if (!input.valid() || !graph.valid())
+    return {.trouble = "out of memory for a copy of the configuration"};
+  std::vector<std::string> words{"--xml-pipe", "--output-as=xml", "--run", "--save-graph",
+                                 path_in_proc(graph)};
   if (detail == ScheduleDetail::scores) words.emplace_back("--show-scores");
   const CommandRun run = run_crm_tool(crm, "crm_simulate", std::move(words), input.get());
+  if (!run.succeeded()) return {.trouble = "crm_simulate: " + run.note};
   Schedule schedule = read_schedule(run.output, detail);
-  // It also fails after it has printed a transition that cannot complete. Pacemaker then plans the
-  // same again and again, until somebody who can still read the cluster changes it.
-  const bool is_invalid_transition = run.end == CommandEnd::exited && run.number == 1 &&
-                                     detail == ScheduleDetail::probes && !schedule.actions.empty();
-  if (!run.succeeded() && !is_invalid_transition) return {.trouble = "crm_simulate: " + run.note};
+  if (!schedule.trouble.empty()) return schedule;
+  std::ostringstream saved;
+  saved << std::ifstream(path_in_proc(graph)).rdbuf();
+  std::optional<Transition> transition = read_transition_graph(saved.view());
+  if (!transition) return {.trouble = "crm_simulate has saved no transition graph"};
+  schedule.probed = std::move(transition->probed);
+  schedule.is_futile = transition->is_futile;
   return schedule;
 }
 

@@ -76,8 +76,7 @@ pugi::xml_node recurring_monitor_in(pugi::xml_node owner) {
 // One reading of the cluster.
 class ProbeRecords {
  public:
-  explicit ProbeRecords(const CrmClient& crm)
-      : crm_(crm), schedule_(crm.read(ScheduleDetail::probes)) {
+  explicit ProbeRecords(const CrmClient& crm) : crm_(crm), schedule_(crm.read()) {
     if (!schedule_.trouble.empty() || !load_cib(document_, schedule_.cib)) return;
     const bool is_calm = schedule_.is_futile && may_act(cib()) && !is_forming(cib()) &&
                          pending_actions(cib(), schedule_.status).empty() &&

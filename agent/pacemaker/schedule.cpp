@@ -87,12 +87,6 @@ Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
     (is_reservation(a.subject) ? schedule.reservation_actions : schedule.actions)
         .push_back(std::move(a));
   }
-  for (const pugi::xpath_node& probe :
-       root.select_nodes("transition/rsc_action[@op='monitor' and not(@interval)]")) {
-    schedule.probed.emplace(probe.node().attribute("resource").value());
-  }
-  schedule.is_futile =
-      detail == ScheduleDetail::probes && !root.select_node("transition/rsc_action");
   for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
     const std::string node = weight.attribute("node").value();
     std::set<std::string>& banned = schedule.banned[weight.attribute("id").value()];

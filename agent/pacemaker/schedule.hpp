@@ -15,7 +15,7 @@
 namespace xvm::agent {
 
 // What is asked for beside the status and the actions.
-enum class ScheduleDetail : std::uint8_t { actions, probes, scores };
+enum class ScheduleDetail : std::uint8_t { actions, scores };
 
 struct ScheduledAction {
   std::string subject{};  // a resource; of a fencing or a shutdown, the node
@@ -39,7 +39,7 @@ struct Schedule {
       banned{};  // by resource: nodes with a negative score
   std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
   std::vector<ScheduledAction> reservation_actions{};
-  bool is_futile = false;  // the simulated transition cannot begin any action
+  bool is_futile = false;  // the transition cannot begin any action
   std::string cib{};       // that it is of
 
   // The actions that can be done, by resource or node.

@@ -32,7 +32,7 @@ TEST_F(KeptSchedules, OutlastAJobsMarkButNoOtherChange) {
   EXPECT_FALSE(asks(2, "<nvpair name='xvm-job' value='migrate queued n1 n2'/>"));
   EXPECT_TRUE(asks(3, "<nvpair name='target-role' value='Stopped'/>"));
   EXPECT_TRUE(asks(1, "", "<node_state join='down'/>"));
-  EXPECT_TRUE(asks(1, "", "", ScheduleDetail::probes));
+  EXPECT_TRUE(asks(1, "", "", ScheduleDetail::scores));
 }
 
 TEST_F(KeptSchedules, AreNoneThatTheTimeCanChange) {

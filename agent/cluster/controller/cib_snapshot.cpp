@@ -57,7 +57,7 @@ std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::
 }  // namespace
 
 CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::string& self)
-    : crm_(std::move(crm)), schedule_(crm_.schedule(text, ScheduleDetail::probes)) {
+    : crm_(std::move(crm)), schedule_(crm_.schedule(text)) {
   error_ = pacemaker::load_cib(document_, text) ? schedule_.trouble
                                                 : "cannot parse the output of cibadmin";
   if (!error_.empty()) return;

@@ -67,7 +67,7 @@ class HoldAttempts {
     erase_failures(cib, hold_.resource, home);
     if (hold_.cause == node::HoldCause::refused_stop) lift_health_bans(cib.child("configuration"));
     set_hold_in_place(find_primitive(cib, hold_.resource), node::Hold::retry);
-    const Schedule refreshed = crm_.schedule(to_raw_xml(cib), ScheduleDetail::probes);
+    const Schedule refreshed = crm_.schedule(to_raw_xml(cib));
     if (!refreshed.trouble.empty()) return {refreshed.trouble};
     HoldGraph holds(cib, refreshed);
     const std::size_t guest = holds.position_of(hold_.resource);
