@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
 #include <cstring>
 
@@ -36,16 +37,14 @@ TextFile read_text_file(const std::string& path) {
   if (S_ISDIR(st.st_mode)) return failed(path, "is a directory", "specify a file");
   if (!S_ISREG(st.st_mode))
     return failed(path, "is not a regular file", "specify a plain text file");
-  std::string text(max_config_bytes + 1, '\0');
-  std::size_t size = 0;
-  while (size < text.size()) {
-    const ssize_t got = ::read(file.get(), text.data() + size, text.size() - size);
+  std::string text;
+  for (std::array<char, 4'096> block{}; text.size() <= max_config_bytes;) {
+    const ssize_t got = ::read(file.get(), block.data(), block.size());
     if (got < 0) return failed_by_errno(path, errno);
     if (got == 0) break;
-    size += static_cast<std::size_t>(got);
+    text.append(block.data(), static_cast<std::size_t>(got));
   }
-  text.resize(size);
-  if (size > max_config_bytes) {
+  if (text.size() > max_config_bytes) {
     return failed(path, "is larger than 1 MiB", "check that this is the right file");
   }
   if (const std::string form = text::foreign_form(text); !form.empty()) {
