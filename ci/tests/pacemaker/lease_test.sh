@@ -118,7 +118,10 @@ an_adoption_knows_of_a_slow_pacemaker() {
   replace_tool n1 crm_mon <<<'sleep 6; exec /run/real-crm_mon "$@"'
   on n1 xvm adopt web
   restore_tool n1 crm_mon
-  fails grep 'no cluster found' <(on n1 journalctl --since -2min)
+  local journal
+  journal=$(on n1 journalctl --since -2min)
+  grep 'SC\[xvm,.*web,start\]' <<<"$journal"
+  fails grep 'no cluster found' <<<"$journal"
   is_settled
 }
 failing_forecasts_cost_no_reboot() {
