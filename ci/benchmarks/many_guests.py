@@ -47,12 +47,12 @@ DOMAIN = """<domain type='qemu'>
 
 
 def primitive(agent: str, name: str, file: str) -> str:
-    """With the monitor's interval that each agent advises."""
+    """With the monitor's interval and timeout that each agent advises."""
     if agent == OURS:
-        kind, interval = "provider='ha-xvm' type='guest'", "1s"
+        kind, monitor = "provider='ha-xvm' type='guest'", "interval='1s' timeout='60s'"
         values = {"domain": file, "peer_uri": "qemu+tcp://%n/system"}
     else:
-        kind, interval = "provider='heartbeat' type='VirtualDomain'", "10s"
+        kind, monitor = "provider='heartbeat' type='VirtualDomain'", "interval='10s' timeout='30s'"
         values = {"config": file, "hypervisor": "qemu:///system", "migration_transport": "tcp",
                   **{f"autoset_utilization_{what}": "false"
                      for what in ("cpu", "hv_memory", "host_memory")}}
@@ -65,7 +65,7 @@ def primitive(agent: str, name: str, file: str) -> str:
             f"<meta_attributes id='{name}-m'>"
             f"<nvpair id='{name}-live' name='allow-migrate' value='true'/></meta_attributes>"
             f"<operations>{operations}<op id='{name}-monitor' name='monitor' "
-            f"interval='{interval}' timeout='30s'/></operations></primitive>")
+            f"{monitor}/></operations></primitive>")
 
 
 def write_guests(folder: str, agent: str, names: list[str], first_number: int = 0) -> str:

@@ -24,6 +24,7 @@ struct OperationAdvice {
   std::uint32_t interval_s;  // 0: not repeated
   std::uint32_t timeout_s;
   std::string_view because;
+  std::uint32_t sufficient_timeout_s = timeout_s;  // from there on a shorter one gets no warning
 };
 
 // crm_config
@@ -55,8 +56,9 @@ inline constexpr std::array guest_operations{
     OperationAdvice{"stop", 0, 600,
                     "a guest gets 70 % of it to shut down before it is destroyed; a stop that "
                     "times out gets the node fenced"},
-    OperationAdvice{"monitor", 1, 30,
-                    "it listens for most of its timeout; the interval is the pause in between"},
+    // Each wait is a new process, so half the timeout only costs more CPU time.
+    OperationAdvice{"monitor", 1, 60,
+                    "it listens for most of its timeout; the interval is the pause in between", 30},
     OperationAdvice{"migrate_to", 0, 600, "a migration is cancelled a minute before its end"},
     OperationAdvice{"migrate_from", 0, 300,
                     "the guest is located and resumed, and its definition saved"},

@@ -206,7 +206,7 @@ void review_operations(const CibValues& guest, Deviations& found) {
       continue;
     }
     const auto timeout = op.timeout.empty() ? settings::default_timeout_s : seconds_of(op.timeout);
-    if (timeout && *timeout < advice.timeout_s) {
+    if (timeout && *timeout < advice.sufficient_timeout_s) {
       found.push_back({*timeout < shortest_timeout_s,
                        fmt::format("the {} timeout is {}{}; recommended: {} s ({})", advice.name,
                                    *timeout == 0 ? op.timeout : fmt::format("{} s", *timeout),

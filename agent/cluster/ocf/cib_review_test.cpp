@@ -185,6 +185,13 @@ TEST(ReviewOfACib, FindsPacemakersOwnTimeoutWhereNoneIsGiven) {
       advises("the start timeout is 20 s, Pacemaker's default; recommended: 300 s"));
 }
 
+TEST(ReviewOfACib, AcceptsHalfTheRecommendedTimeoutOfTheMonitor) {
+  const std::string monitor = R"(name="monitor" interval="1s" timeout=)";
+  EXPECT_THAT(review_with(monitor + R"("60s")", monitor + R"("30s")"), IsEmpty());
+  EXPECT_THAT(review_with(monitor + R"("60s")", monitor + R"("29s")"),
+              advises("the monitor timeout is 29 s; recommended: 60 s"));
+}
+
 TEST(ReviewOfACib, TakesTimeoutsFromTheDefaultsOfTheCluster) {
   EXPECT_THAT(review_with(R"(name="start" interval="0" timeout="300s" />)",
                           R"(name="start" interval="0"/>)")

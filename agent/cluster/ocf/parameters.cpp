@@ -120,7 +120,7 @@ constexpr std::array table{
 // A stop has the 600 s of the 2008 design.
 constexpr std::array advice{
     ActionAdvice{"start", 300, 0},        ActionAdvice{"stop", 600, 0},
-    ActionAdvice{"monitor", 30, 1},       ActionAdvice{"migrate_to", 600, 0},
+    ActionAdvice{"monitor", 60, 1},       ActionAdvice{"migrate_to", 600, 0},
     ActionAdvice{"migrate_from", 300, 0}, ActionAdvice{"reload-agent", 20, 0},
     ActionAdvice{"validate-all", 60, 0},  ActionAdvice{"meta-data", 5, 0},
 };
