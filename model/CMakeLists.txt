@@ -26,6 +26,7 @@ xvm_room(model
     jobs/controller.cpp
     jobs/drain.cpp
     jobs/evacuation.cpp
+    jobs/guest_request.cpp
     jobs/hold_edit.cpp
     jobs/hold_review.cpp
     jobs/job_judgement.cpp
@@ -106,6 +107,7 @@ xvm_test(model_jobs_test
     jobs/cleanup_test.cpp
     jobs/controller_test.cpp
     jobs/evacuation_test.cpp
+    jobs/guest_request_test.cpp
     jobs/hold_review_test.cpp
     jobs/job_table_test.cpp
     jobs/lease_test.cpp

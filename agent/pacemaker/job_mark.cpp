@@ -17,6 +17,8 @@ namespace {
 
 constexpr const char* job_attribute = "xvm-job";
 constexpr const char* request_attribute = "xvm-request";
+constexpr const char* guest_request_attribute = "xvm-guest-request";
+constexpr const char* requester_attribute = "xvm-requester";
 constexpr const char* no_job_node = "-";
 
 std::vector<std::string> words_of_mark(const std::string& text) {
@@ -86,7 +88,8 @@ void set_job(pugi::xml_node primitive, const JobMark& mark) {
 
 void erase_job_marks(pugi::xml_node configuration) {
   const std::string path =
-      fmt::format("resources//nvpair[@name='{}' or @name='{}']", job_attribute, request_attribute);
+      fmt::format("resources//nvpair[@name='{}' or @name='{}' or @name='{}' or @name='{}']",
+                  job_attribute, request_attribute, guest_request_attribute, requester_attribute);
   for (const pugi::xpath_node& mark : configuration.select_nodes(path.c_str()))
     mark.parent().remove_child(mark.node());
 }
@@ -102,6 +105,44 @@ std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration) {
   std::map<std::string, JobMark> all;
   for (const pugi::xpath_node& found : configuration.select_nodes("resources//primitive")) {
     if (JobMark mark = job_of(found.node()); mark.job.exists())
+      all.emplace(attribute_of(found.node(), "id"), std::move(mark));
+  }
+  return all;
+}
+
+RequestMark request_of(pugi::xml_node primitive) {
+  const std::vector<std::string> words =
+      words_of_mark(own_meta(primitive, guest_request_attribute));
+  const auto goal = from_text<jobs::RequestGoal>(words.size() < 3 ? "" : words[0]);
+  if (!goal || *goal == jobs::RequestGoal::none) return {};
+  const auto has = [&](const char* flag) {
+    return std::count(words.begin() + 3, words.end(), flag) > 0;
+  };
+  const auto name = [&](std::size_t i) { return words[i] == no_job_node ? "" : words[i]; };
+  return {{.goal = *goal,
+           .consent = {has("allow-reboot"), has("allow-stop")},
+           .ends_hold = has("end-hold"),
+           .id = id_in(words)},
+          name(1),
+          name(2),
+          own_meta(primitive, requester_attribute)};
+}
+
+void set_request(pugi::xml_node primitive, const RequestMark& mark) {
+  const jobs::GuestRequest& request = mark.request;
+  const auto word = [](const std::string& node) { return node.empty() ? no_job_node : node; };
+  const std::string text = fmt::format(
+      "{} {} {}{}{}{}{}", to_text(request.goal), word(mark.source), word(mark.target),
+      request.consent.reboot ? " allow-reboot" : "", request.consent.stop ? " allow-stop" : "",
+      request.ends_hold ? " end-hold" : "", id_word(request.id));
+  set_meta(primitive, guest_request_attribute, request.exists() ? text : "");
+  set_meta(primitive, requester_attribute, request.exists() ? mark.requester : "");
+}
+
+std::map<std::string, RequestMark> requests_in(pugi::xml_node configuration) {
+  std::map<std::string, RequestMark> all;
+  for (const pugi::xpath_node& found : configuration.select_nodes("resources//primitive")) {
+    if (RequestMark mark = request_of(found.node()); mark.request.exists())
       all.emplace(attribute_of(found.node(), "id"), std::move(mark));
   }
   return all;

@@ -1,9 +1,11 @@
-// Jobs and drains (model/jobs/job.hpp) as the CIB stores them: a meta attribute of the resource,
-// and an attribute of the node. What cannot be parsed counts as absent.
+// Jobs, requests for guests and drains (model/jobs/job.hpp) as the CIB stores them: meta attributes
+// of the resource, and an attribute of the node. What cannot be parsed counts as absent.
 //
 //   <nvpair name="xvm-job" value="migrate migrating n1 n2 cancelled id=412"/>
 //   <nvpair name="xvm-drain" value="blocked allow-reboot id=398"/>
 //   <nvpair name="xvm-request" value="..."/>        beside either, if a command has submitted it
+//   <nvpair name="xvm-guest-request" value="evacuate n1 - allow-reboot id=415"/>
+//   <nvpair name="xvm-requester" value="..."/>      the same beside that
 #pragma once
 
 #include "model/jobs/job.hpp"
@@ -33,6 +35,19 @@ void erase_job_marks(pugi::xml_node configuration);
 std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms);
 // By resource.
 std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration);
+
+// The positions in `request` are not set.
+struct RequestMark {
+  jobs::GuestRequest request{};
+  std::string source{};
+  std::string target{};
+  std::string requester{};  // as JobMark::request
+};
+
+RequestMark request_of(pugi::xml_node primitive);
+void set_request(pugi::xml_node primitive, const RequestMark& mark);
+// By resource.
+std::map<std::string, RequestMark> requests_in(pugi::xml_node configuration);
 
 // By node.
 std::map<std::string, jobs::Drain> drains_in(pugi::xml_node configuration);

@@ -22,6 +22,22 @@ TEST(JobMark, IsWrittenAsItWasRead) {
   }
 }
 
+TEST(RequestMark, IsWrittenAsItWasReadOrCountsAsAbsent) {
+  const auto rewritten = [](const char* text) {
+    pugi::xml_document document;
+    const pugi::xml_node primitive =
+        with_attributes(document.append_child("primitive"), {{"id", "web"}});
+    set_meta(primitive, "xvm-guest-request", text);
+    set_request(primitive, request_of(primitive));
+    return own_meta(primitive, "xvm-guest-request");
+  };
+  for (const char* text : {"settle - -", "cancel n1 n2 id=4", "migrate n1 n2 allow-reboot id=5",
+                           "evacuate n1 - allow-reboot allow-stop end-hold id=6", "probe n1 -"})
+    EXPECT_EQ(rewritten(text), text);
+  for (const char* text : {"cancel", "cancel n1", "none n1 n2", "reboot n1 n2"})
+    EXPECT_EQ(rewritten(text), "") << text;
+}
+
 TEST(JobMark, CountsAsAbsentIfItCannotBeParsed) {
   for (const char* text :
        {"", "stop", "stop queued n1", "halt queued n1 -", "stop soon n1 -", "stop done n1 -",

@@ -2,6 +2,7 @@
 
 #include "model/jobs/capacity.hpp"
 #include "model/jobs/controller.hpp"
+#include "model/jobs/guest_request.hpp"
 #include "model/jobs/hold_edit.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/jobs/reservation.hpp"
@@ -44,6 +45,7 @@ class ChangePlanner {
         break;
       case Command::undrain: undrain();
     }
+    if (p_.submission != Submission::later) add_requests();
     if (!s_.is_quorate) p_.refusal = Refusal::no_quorum;
     if (p_.is_refused()) p_.next = s_.configuration;
     number_requests(s_, p_.next);
@@ -57,6 +59,22 @@ class ChangePlanner {
       if (s_.resources[r].kind == ResourceKind::guest) guests.push_back(r);
     }
     return guests;
+  }
+
+  // In the same change, so that the service sees to our marks the moment that Pacemaker is done.
+  // What an earlier command has requested for these guests is overruled.
+  void add_requests() {
+    for (const Resource r : p_.guests) {
+      ResourceSettings& guest = p_.next.resources[r];
+      if (guest == s_.configuration.resources[r] && p_.next.holds.empty()) continue;
+      const bool restarts = guest.job.shuts_down() && guest.job.goal == Goal::restart;
+      if (change_.command == Command::migrate && change_.consent.reboot && !restarts &&
+          s_.node_of(r) != no_node) {
+        guest.request = {RequestGoal::migrate, s_.node_of(r), node_, {.reboot = true}};
+      } else if (restarts || guest.request.exists() || needs_settling(s_, p_.next, r)) {
+        request_settling(s_, p_.next, r);
+      }
+    }
   }
 
   bool is_left_to_pacemaker() const { return p_.submission == Submission::by_pacemaker; }
@@ -352,6 +370,7 @@ class ChangePlanner {
     });
     p_.submission = submit_drain(s_, p_.next, node_, {.consent = change_.consent});
     if (is_left_to_pacemaker()) p_.next.nodes[node_].is_in_standby = true;
+    request_evacuations(s_, p_.next, node_, change_.consent, true);
   }
 
   bool is_restarting(Resource r) const {

@@ -63,7 +63,7 @@ void clean_up(Look& look) {
     const bool ends_job = job.goal == Goal::migrate && job.state == JobState::moving &&
                           !look.decision.next.resources[r].job.exists() &&
                           look.s.rests_on(r, job.target);
-    const bool is_awaited = g.memory.wish == Wish::settle || g.memory.wish == Wish::retry;
+    const bool is_awaited = g.memory.progress.is_served && !g.settings.request.is_urgent();
     const bool is_turn = !have_jobs_edited && !g.has_job() && (is_awaited || is_services_turn(g));
     if ((ends_job || is_turn) && has_leftover(g)) remove_leftover(g);
   }

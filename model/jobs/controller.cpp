@@ -4,6 +4,7 @@
 #include "model/jobs/cleanup.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/jobs/evacuation.hpp"
+#include "model/jobs/guest_request.hpp"
 #include "model/jobs/health_bans.hpp"
 #include "model/jobs/job_judgement.hpp"
 #include "model/jobs/reboot.hpp"
@@ -196,6 +197,7 @@ Decision decide(const Snapshot& s, Host& host) {
   host.jobs.resize(count);
   host.guests.resize(count);
   host.ended.note(s);
+  note_boot_checks(s, host);
   Configuration of_jobs = host.runs_jobs ? step_jobs(s, host, decision) : s.configuration;
   Look look(s, host, decision);
   supervise_guests(look, of_jobs);
@@ -204,7 +206,9 @@ Decision decide(const Snapshot& s, Host& host) {
   if (!look.has_edited()) {
     decision.next = std::move(of_jobs);
     clean_up(look);
+    end_requests(look);
   }
+  begin_boot_checks(look);
   evacuate(look);
   keep_capacity(look);
   // The commit may fail.

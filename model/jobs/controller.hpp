@@ -1,7 +1,8 @@
 // The controller of a node: from one snapshot to the next configuration, and to what this node does
 // for each guest. It has the jobs and drains, the holds, the retries, the sweeps, the evacuation,
-// the capacity and their timers. The service runs it, and so do `xvm leave --holds` and a command
-// that waits. A job is led by its source, and by anybody while that has no service.
+// the capacity and their timers. The service runs it, and so does `xvm leave --holds`. A command
+// does only while no node has a service. A job is led by its source, and by anybody while that
+// has no service.
 //
 //   const Decision decision = decide(snapshot, host);
 #pragma once
@@ -73,7 +74,7 @@ struct NodeMemory {
 };
 
 struct Host {
-  Node self = no_node;       // a command has none
+  Node self = no_node;       // a command that stands in has none
   bool is_stopping = false;  // systemd stops Pacemaker here
   std::int64_t now_s = 1;
   std::vector<LocalJob> jobs{};  // by resource

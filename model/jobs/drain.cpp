@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <bit>
+#include <utility>
 
 namespace xvm::jobs {
 namespace {
@@ -30,7 +31,7 @@ class DrainStep {
     if (drain_.stage != DrainStage::shutting_down && queue_migrations())
       drain_.stage = DrainStage::migrating;
     if (host.self == node_ && host.gives_up_copies) cancel_migrations();
-    if (has_work()) {
+    if (has_work() || awaits_boot_check(host)) {
       if (drain_.stage == DrainStage::blocked) drain_.stage = DrainStage::migrating;
       return;
     }
@@ -78,11 +79,20 @@ class DrainStep {
 
   void end() {
     next_.nodes[node_].is_in_standby |= !drain_.is_for_shutdown;
-    drain_ = {};
+    const Drain ended = std::exchange(drain_, {});
     for (Resource r = 0; r < count(); ++r) {
       Job& job = next_.resources[r].job;
       if (job.goal == Goal::evacuate && job.source == node_ && !is_under_way(s_, r)) job = {};
     }
+    if (!ended.is_for_shutdown) request_evacuations(s_, next_, node_, ended.consent, false);
+  }
+
+  // Its answer may turn a failed migration into a reboot, so the drain is not blocked yet.
+  bool awaits_boot_check(const Host& host) const {
+    for (Resource r = 0; r < count(); ++r) {
+      if (is_here(r) && host.guests[r].memory.boot_checks.wanted != no_node) return true;
+    }
+    return false;
   }
 
   bool queue_migrations() {

@@ -32,7 +32,8 @@ class Reviewer {
     switch (review_.stage) {
       case ReviewStage::none: return;
       case ReviewStage::holding: return hold();
-      case ReviewStage::probing: return close(ended_.ok ? ReviewEnd::done : ReviewEnd::failed);
+      case ReviewStage::holding_to_probe:
+      case ReviewStage::probing: return probe();
       case ReviewStage::aborting: return after_abort();
       case ReviewStage::constraint: return remove_cancelled_constraint();
       case ReviewStage::forcing: return force_release();
@@ -70,26 +71,36 @@ class Reviewer {
     return s != 0 && g_.now_s - s >= longest_host_shutdown_s;
   }
 
+  // Also if the hold was refused: nobody has monitored the guest, so it may have stopped or moved.
+  void probe() {
+    if (review_.stage == ReviewStage::holding_to_probe && ended_.call != Call::hold)
+      return g_.call(Call::hold);
+    review_.stage = ReviewStage::probing;
+    if (ended_.call != Call::refresh) return g_.call(Call::refresh);
+    close(ended_.ok ? ReviewEnd::done : ReviewEnd::failed);
+  }
+
   // --- interrupting a migration ------------------------------------------------------------------
 
   void hold() {
+    const bool cancels = review_.purpose == HoldPurpose::cancel;
+    // A later command has taken its place.
+    if (cancels && !g_.memory.progress.is_reviewing) return close(ReviewEnd::done);
+    if (ended_.call == Call::hold && !ended_.ok) return close(ReviewEnd::failed);
+    if (cancels) g_.step.on = g_.settings.request.source;
     if (ended_.call != Call::hold) {
-      if (review_.purpose == HoldPurpose::cancel) g_.step.cause = node::HoldCause::cancellation;
+      if (cancels) g_.step.cause = node::HoldCause::cancellation;
       return g_.call(Call::hold);
     }
-    if (!ended_.ok) return close(ReviewEnd::failed);
-    const bool probes = g_.memory.wish == Wish::probe;
-    review_.stage = probes ? ReviewStage::probing : ReviewStage::aborting;
-    g_.call(probes ? Call::refresh : Call::abort_migration);
+    review_.stage = ReviewStage::aborting;
+    g_.call(Call::abort_migration);
   }
 
   void after_abort() {
     if (!ended_.ok) return close(ReviewEnd::failed);
     const bool cancels = review_.purpose == HoldPurpose::cancel;
-    if (cancels) {
-      g_.memory.wish = ended_.has_arrived ? Wish::let_move : Wish::stay;
-      g_.memory.is_too_late = ended_.has_arrived;
-    }
+    if (RequestProgress& progress = g_.memory.progress; progress.is_reviewing)
+      progress.stage = ended_.has_arrived ? RequestStage::let_move : RequestStage::stay;
     begin_review(g_, cancels && !ended_.has_arrived ? ReviewStage::constraint : ReviewStage::hold,
                  ended_.has_arrived ? HoldPurpose::let_move : review_.purpose);
     g_.look.decision.wake_at(g_.now_s + 1);
@@ -99,7 +110,8 @@ class Reviewer {
   void remove_cancelled_constraint() {
     // The abort may have waited so long that its hold has ended, and another migration has begun.
     if (state_.is_managed && state_.is_under_way()) return close(ReviewEnd::too_late);
-    if (g_.settings.preferred != g_.memory.cancelled_target || g_.settings.preferred == no_node) {
+    if (!g_.memory.progress.is_reviewing || g_.settings.preferred == no_node ||
+        g_.settings.preferred != g_.settings.request.target) {
       review_.stage = ReviewStage::hold;
       return step();
     }

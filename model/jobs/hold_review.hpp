@@ -1,8 +1,8 @@
 // The review of a held guest: the looks from a question about its hold to the answer. It has
 // Pacemaker probe the guest, asks the hypervisors and the scheduler, and then ends the hold or
 // leaves it, as node::judge_hold() says. A review refreshes only once, because each refresh aborts
-// Pacemaker's transition; what is left at its timeout is taken up by a later one. Several nodes and
-// commands may review one guest at once, and each may be killed at any moment.
+// Pacemaker's transition; what is left at its timeout is taken up by a later one. Several nodes
+// may review one guest at once, and each may be killed at any moment.
 #pragma once
 
 #include "model/jobs/look.hpp"

@@ -18,10 +18,6 @@ struct HoldReview : SupervisedGuest {
     guest().place = Place::left;
     s.nodes[1].is_member = false;
   }
-  void wish_for(Wish wish) {
-    host.self = no_node;
-    local().memory.wish = wish;
-  }
 };
 
 TEST_F(HoldReview, RefreshesOnceAndThenReleases) {
@@ -146,47 +142,6 @@ TEST_F(HoldReview, RebootsAnotherGuestTwiceAtMost) {
   s.plan.emplace_back();
   s.try_forecast = [](const Configuration&) { return Plan{migrates_away, {.stops_on = 4}}; };
   EXPECT_THAT(releases_in(3'000), testing::SizeIs(2));
-}
-
-TEST_F(HoldReview, OfACancellationAbortsNothingWithoutItsHold) {
-  wish_for(Wish::cancel);
-  answer.ok = false;
-  EXPECT_THAT(times_of(Call::abort_migration, 100), IsEmpty());
-  EXPECT_EQ(local().memory.wish, Wish::none);
-}
-
-TEST_F(HoldReview, OfACancellationRemovesTheConstraintOnlyIfTheGuestHasStayed) {
-  for (const bool has_arrived : {false, true}) {
-    for (const bool moves_again : {false, true}) {
-      local().memory = {.cancelled_target = 1};
-      wish_for(Wish::cancel);
-      settings().move_to(1);
-      guest().is_managed = guest().has_action = moves_again;
-      answer.has_arrived = has_arrived;
-      const auto removes = [](const Decision& d) { return d.next.resources[0].preferred != 1; };
-      EXPECT_EQ(times_when(removes, 5).empty(), has_arrived || moves_again);
-      EXPECT_EQ(local().memory.is_too_late, has_arrived || moves_again);
-    }
-  }
-}
-
-TEST_F(HoldReview, OfAProbeDoesNotCountAsACheckOfItsHold) {
-  hold();
-  guest().nodes = 0;
-  guest().place = Place::nowhere;
-  wish_for(Wish::probe);
-  EXPECT_THAT(times_of(Call::refresh, 5), ElementsAre(0));
-  wish_for(Wish::settle);
-  EXPECT_FALSE(releases_in(5).empty());
-}
-
-TEST_F(HoldReview, IsRepeatedAfterEachChangeOfACommand) {
-  hold();
-  for (const bool moves : {true, false}) {
-    forecast = moves ? migrates_away : Effect{};
-    wish_for(Wish::settle);
-    EXPECT_EQ(releases_in(5).empty(), moves);
-  }
 }
 
 }  // namespace

@@ -97,6 +97,31 @@ struct Job {
   friend constexpr bool operator==(const Job&, const Job&) = default;
 };
 
+// See guest_request.hpp.
+enum class RequestGoal : std::uint8_t {
+  none,
+  settle,    // once Pacemaker is done, our marks go and a hold is checked
+  migrate,   // ... and if the migration has failed, the guest is rebooted on the target
+  evacuate,  // ... after a held guest has tried each other node; by consent it is then rebooted
+  cancel,    // the migration that Pacemaker runs
+  probe,  // Pacemaker probes it anew. Until then it seems stopped, so what follows it is held first
+};
+
+struct GuestRequest {
+  RequestGoal goal = RequestGoal::none;
+  Node source = no_node;
+  Node target = no_node;
+  node::Consent consent{};
+  bool ends_hold = false;  // first of all, even that of a cancelled migration
+  RequestId id = 0;
+
+  constexpr bool exists() const { return goal != RequestGoal::none; }
+  // It does not wait for Pacemaker's actions.
+  constexpr bool is_urgent() const { return goal >= RequestGoal::cancel; }
+
+  friend constexpr bool operator==(const GuestRequest&, const GuestRequest&) = default;
+};
+
 enum class DrainStage : std::uint8_t {
   none,
   migrating,

@@ -16,6 +16,7 @@ enum class Call : std::uint8_t {
   none,
   observe,       // the hypervisors where Pacemaker takes the guest for active
   observe_here,  // the one of this node
+  check_boot,    // whether a node has the guest's disks and networks, as far as is known
   hold,
   abort_migration,  // one of Pacemaker's
   send_shutdown,    // to a guest on a node that has left; nobody waits for its effect
@@ -43,20 +44,10 @@ struct CallEnd {
   friend constexpr bool operator==(const CallEnd&, const CallEnd&) = default;
 };
 
-// What a command waits for. The controller resets it when that is done.
-enum class Wish : std::uint8_t {
-  none,
-  settle,  // Pacemaker has nothing more to do for the guest, and our marks are gone or have to stay
-  retry,   // ... after a held guest has tried each other node
-  let_move,  // its hold ends
-  cancel,  // the migration that Pacemaker runs; it becomes `stay`, or `let_move` if it is too late
-  stay,
-  probe,  // Pacemaker probes it anew. Until then it seems stopped, so what follows it is held first
-};
-
 enum class ReviewStage : std::uint8_t {
   none,
   holding,
+  holding_to_probe,
   aborting,
   probing,
   constraint,  // of a cancelled migration
@@ -92,6 +83,36 @@ struct Review {
   friend constexpr bool operator==(const Review&, const Review&) = default;
 };
 
+enum class RequestStage : std::uint8_t {
+  begin,
+  stay,      // a cancellation has aborted the copy
+  let_move,  // ... too late, or the request ends the hold
+  settle,
+  done,
+};
+
+// See guest_request.hpp.
+struct RequestProgress {
+  GuestRequest request{};
+  RequestStage stage = RequestStage::begin;
+  bool is_served = false;     // by this node
+  bool is_reviewing = false;  // the open review belongs to this stage
+  bool has_failed = false;    // its migration
+  std::uint8_t reviews = 0;
+  std::uint64_t checked_in = 0;    // the circumstances in which a check has left the hold
+  std::int64_t waits_since_s = 0;  // for another node's service
+  friend constexpr bool operator==(const RequestProgress&, const RequestProgress&) = default;
+};
+
+// Where a guest that has failed to migrate could be rebooted (reboot.hpp).
+struct BootChecks {
+  Nodes answered = 0;
+  Nodes possible = 0;
+  Node wanted = no_node;  // in this look
+  Node asked = no_node;   // by the call that runs
+  friend constexpr bool operator==(const BootChecks&, const BootChecks&) = default;
+};
+
 // The nodes to which a guest could not be evacuated (evacuation.hpp).
 struct EvacuationTries {
   Nodes plain = 0;
@@ -102,9 +123,8 @@ struct EvacuationTries {
 // Losing it costs time, never a guest. A time of 0 means "not set".
 struct GuestMemory {
   Review review{};
-  Wish wish = Wish::none;
-  Node cancelled_target = no_node;
-  bool is_too_late = false;  // the cancellation
+  RequestProgress progress{};
+  BootChecks boot_checks{};
   // An observation counts only in the circumstances in which it was asked for.
   std::uint64_t observed_in = 0;
   bool is_absent = false;  // ... and this one was of the node that leaves
@@ -137,6 +157,10 @@ struct GuestMemory {
   EvacuationTries tries{};
   EvacuationTries tries_if_committed{};  // the last decision
 
+  constexpr void forget_attempts() {
+    retry = {};
+    attempts = 0;
+  }
   friend constexpr bool operator==(const GuestMemory&, const GuestMemory&) = default;
 };
 
@@ -155,6 +179,8 @@ struct GuestStep {
   node::HoldCause cause = node::HoldCause::interruption;  // of Call::hold
   // Call::observe also asks whether a node that may take the guest has its disks and networks.
   bool asks_targets = false;
+  // Of Call::check_boot. Of a hold or an abort: the migration's source, if a command names it.
+  Node on = no_node;
   ReviewEnd end = ReviewEnd::none;
   friend constexpr bool operator==(const GuestStep&, const GuestStep&) = default;
 };

@@ -6,6 +6,10 @@
 
 namespace xvm::jobs {
 
+// An adoption, a sweep or a probe waits while a node has so many calls. Each reads the whole CIB,
+// and dozens at once keep pacemaker-based from answering anybody.
+inline constexpr std::size_t most_calls = 4;
+
 struct Look {
   Look(const Snapshot& snapshot, Host& of, Decision& result)
       : s(snapshot),
@@ -38,6 +42,10 @@ struct GuestLook {
   bool is_disabled() const { return settings.role != TargetRole::started; }
   // A drain may leave a job behind for days.
   bool has_job() const { return settings.job.exists() && !settings.job.is_left_behind(); }
+  // Each other node gets one attempt at once.
+  bool has_untried_node() const {
+    return s.member_count() > 2 && memory.attempts + 1U < s.member_count();
+  }
   // Differs with whatever may change the verdict on a hold. Never 0.
   std::uint64_t circumstances() const;
   // Of the last call, if that was this observation and is still of use.

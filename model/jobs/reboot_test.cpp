@@ -24,12 +24,21 @@ struct GuestThatNoNodeAccepts : SupervisedGuest {
     s.configuration = plan_change(s, change).next;
     for (int i = 0; i < 20 && !settings().job.shuts_down(); ++i, ++host.now_s) {
       ++s.version;
-      s.configuration = look().next;
+      const Decision d = look();
+      s.configuration = d.next;
+      const GuestStep& step = d.guests.front();
+      questions += step.call == Call::check_boot ? 1 : 0;
+      local().ended.could_boot = has(boots_on, step.on);
+      local().is_calling |= hangs && step.call == Call::check_boot;
+      if (local().is_calling) local().ended = {};
       host.jobs.front().is_working = false;
     }
     return settings().job;
   }
 
+  Nodes boots_on = 0;
+  bool hangs = false;  // the libvirtd that is asked about that
+  int questions = 0;
   const Change migrate{Command::migrate, {0}, 2, {.reboot = true}};
   const Change drain{Command::drain, {}, 0, {.reboot = true}};
 };
@@ -53,7 +62,7 @@ TEST_F(GuestThatNoNodeAccepts, KeepsRunningIfAPersonHasAbortedTheCopy) {
 }
 
 TEST_F(GuestThatNoNodeAccepts, IsRebootedByADrainWhereItCanBoot) {
-  s.can_boot = [](Resource, Node n) { return n == 2; };
+  boots_on = only(2);
   const Job job = job_after(drain);
   EXPECT_TRUE(job.shuts_down());
   EXPECT_EQ(job.target, 2);
@@ -61,11 +70,16 @@ TEST_F(GuestThatNoNodeAccepts, IsRebootedByADrainWhereItCanBoot) {
 }
 
 TEST_F(GuestThatNoNodeAccepts, BlocksTheDrainIfItCanBootNowhere) {
-  int questions = 0;
-  s.can_boot = [&questions](Resource, Node) { return ++questions < 0; };
   EXPECT_EQ(job_after(drain).state, JobState::failed);
   EXPECT_EQ(s.configuration.nodes.front().drain.stage, DrainStage::blocked);
   EXPECT_EQ(questions, 2) << "each node is asked once in a round";
+}
+
+TEST_F(GuestThatNoNodeAccepts, KeepsTheDrainUnderWayWhileATargetDoesNotAnswer) {
+  hangs = true;
+  EXPECT_EQ(job_after(drain).state, JobState::failed);
+  EXPECT_TRUE(s.configuration.nodes.front().drain.is_under_way());
+  EXPECT_EQ(questions, 1);
 }
 
 TEST_F(GuestThatNoNodeAccepts, KeepsRunningIfItsStopWouldTakeTheStorageOfAnother) {

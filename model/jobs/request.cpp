@@ -22,12 +22,15 @@ bool has_ended(RequestId id, RequestId ended, RequestId version) {
 
 void EndedRequests::note(const Snapshot& s) {
   jobs.resize(s.resources.size());
+  guests.resize(s.resources.size());
   drains.resize(s.nodes.size());
   // A minority counts its versions apart, and misses the requests of the majority.
   if (!s.is_quorate) return;
   for (Resource r = 0; r < jobs.size(); ++r) {
     const Job& job = s.configuration.resources[r].job;
     note_ended(jobs[r], job.exists() ? std::optional(job.id) : std::nullopt, s.version);
+    const GuestRequest& request = s.configuration.resources[r].request;
+    note_ended(guests[r], request.exists() ? std::optional(request.id) : std::nullopt, s.version);
   }
   for (std::size_t n = 0; n < drains.size(); ++n) {
     const Drain& drain = s.configuration.nodes[n].drain;
@@ -41,6 +44,10 @@ bool EndedRequests::has_job(const Snapshot& s, Resource r) const {
   return has_ended(job.id, jobs[r], s.version) && !is_told;
 }
 
+bool EndedRequests::has_request(const Snapshot& s, Resource r) const {
+  return has_ended(s.configuration.resources[r].request.id, guests[r], s.version);
+}
+
 bool EndedRequests::has_drain(const Snapshot& s, Node n) const {
   return has_ended(s.configuration.nodes[n].drain.id, drains[n], s.version);
 }
@@ -48,6 +55,9 @@ bool EndedRequests::has_drain(const Snapshot& s, Node n) const {
 void number_requests(const Snapshot& s, Configuration& next) {
   const RequestId id = s.version == 0 ? 0 : s.version + 1;
   for (Resource r = 0; r < next.resources.size(); ++r) {
+    GuestRequest& request = next.resources[r].request;
+    if (request.exists() && request.id == 0 && request != s.configuration.resources[r].request)
+      request.id = id;
     Job& job = next.resources[r].job;
     const Job& before = s.configuration.resources[r].job;
     if (!job.exists() || job.id != 0 || job == before) continue;

@@ -42,6 +42,7 @@ struct ResourceSettings {
   Node released_on = no_node;
 
   Nodes health_bans = 0;  // see health_bans.hpp
+  GuestRequest request{};
 
   // Whoever sends the guest to a node has considered its health.
   constexpr Nodes effective_health_bans() const {
@@ -222,8 +223,6 @@ struct Snapshot {
   // Whether it would stop storage under a guest in a way that no rule shows. Asks the hypervisors.
   std::function<bool(const Configuration&, node::Consent)> kills_guest =
       [](const Configuration&, node::Consent) { return false; };
-  // Whether that node has the guest's disks and networks, as far as is known. It asks them too.
-  std::function<bool(Resource, Node)> can_boot = [](Resource, Node) { return true; };
   // It is costly. Not set: this process does not keep the capacity.
   std::function<CapacityView()> capacity{};
   std::uint64_t memory_reports = 0;  // differs when any node's does

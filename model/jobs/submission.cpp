@@ -141,6 +141,22 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
   return Submission::queued;
 }
 
+void request_evacuations(const Snapshot& s, Configuration& next, Node n, node::Consent consent,
+                         bool ends_holds) {
+  for (Resource r = 0; r < s.resources.size(); ++r) {
+    const ResourceState& state = s.resources[r];
+    ResourceSettings& guest = next.resources[r];
+    const bool is_held = is_ours(state.hold);
+    const bool migrates = next.nodes[n].is_in_standby && state.can_migrate &&
+                          !state.is_left_alone() && !guest.job.exists();
+    if (state.kind != ResourceKind::guest || !has(state.nodes, n) || !(is_held || migrates) ||
+        guest.role != TargetRole::started ||
+        (guest.request.goal > RequestGoal::settle && !ends_holds))
+      continue;
+    guest.request = {RequestGoal::evacuate, n, no_node, consent, ends_holds && is_held};
+  }
+}
+
 void cancel_drain(Configuration& next, Node n) {
   next.nodes[n].is_in_standby = false;
   Drain& drain = next.nodes[n].drain;

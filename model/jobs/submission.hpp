@@ -27,6 +27,11 @@ Submission submit_shutdown(const Snapshot& s, Configuration& next,
 
 Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain drain);
 
+// For the guests on that node which Pacemaker is to move, and for those that are held there. No job
+// gives them another try, or carries the consent to their reboot.
+void request_evacuations(const Snapshot& s, Configuration& next, Node n, node::Consent consent,
+                         bool ends_holds);
+
 // Also ends a standby.
 void cancel_drain(Configuration& next, Node n);
 // False: the guest has no such job.

@@ -1,6 +1,7 @@
 #include "model/jobs/supervision.hpp"
 
 #include "model/jobs/cleanup.hpp"
+#include "model/jobs/guest_request.hpp"
 #include "model/jobs/hold_review.hpp"
 #include "model/jobs/leave.hpp"
 
@@ -29,9 +30,6 @@ constexpr std::int64_t longest_wait_for_migration_s = 20;
 constexpr std::int64_t sweep_every_s = 3'600;
 // In each waiting_look_s, so that many guests do not make a burst of processes.
 constexpr int most_chores = 4;
-// An adoption or a sweep waits while a node has so many calls. Each reads the whole CIB, and dozens
-// at once keep pacemaker-based from answering anybody.
-constexpr std::size_t most_calls = 4;
 // A sweep of a guest that never ran here is not urgent, and each node has one for every new guest.
 constexpr int chores_per_routine_sweep = 2;
 
@@ -45,17 +43,17 @@ class Supervisor : GuestLook {
   using GuestLook::GuestLook;
 
   void run(bool job_gets_ahead) {
+    note_request(*this);
     note_times();
     if (local.is_calling) return;
     if (local.ended.call == Call::reconcile && !local.ended.ok)
       memory.sweep_s = std::min(memory.sweep_s, now_s + 60);
     if (look.host.leave) {
       prepare_leave(*this);
-    } else if (look.host.self == no_node) {
-      if (!memory.review.is_open()) take_up_wish();
-    } else if (!look.supervises() || settings.job.is_ahead() || job_gets_ahead) {
+    } else if ((look.host.self != no_node && !look.supervises()) || settings.job.is_ahead() ||
+               job_gets_ahead) {
       memory.review = {};
-    } else if (!memory.review.is_open()) {
+    } else if (!memory.review.is_open() && (look.supervises() || is_served())) {
       choose();
     }
     const ReviewStage stage = memory.review.stage;
@@ -66,6 +64,7 @@ class Supervisor : GuestLook {
 
  private:
   bool is_held() const { return is_ours(state.hold); }
+  bool is_served() const { return memory.progress.is_served; }
   template <class Is>
   bool has_node(const Is& is) const {
     for (Node n = 0; n < s.node_count(); ++n) {
@@ -93,9 +92,9 @@ class Supervisor : GuestLook {
     note_since(is_ours(settings.constraint), memory.marked_s, now_s);
     // The attempts belong to one move, whichever node has ended its last hold, and for what reason.
     const bool has_rested = memory.rested_s != 0 && now_s - memory.rested_s >= shortest_rest_s;
-    // A command has no node, and counts its attempts wherever the guest is.
-    const bool has_moved = look.host.self != no_node && is_elsewhere() && !is_here();
-    if (has_rested || has_moved) forget_attempts();
+    // For a request, the attempts are counted wherever the guest is.
+    const bool has_moved = look.supervises() && !is_served() && is_elsewhere() && !is_here();
+    if (has_rested || has_moved) memory.forget_attempts();
     note_since(s.rests_on(r, look.host.self), memory.rested_s, now_s);
     if (!is_held()) memory.checked_in = 0;
     // A new DC may have sent a second migrate_to, which begins as the first one ends.
@@ -113,7 +112,7 @@ class Supervisor : GuestLook {
     const Review review = std::exchange(memory.review, {});
     // Whatever else is due for the guest has waited for this.
     look.decision.wake_at(now_s + 1);
-    if (look.host.self == no_node) return note_end_of_wish(stage, review);
+    note_review_end(*this, stage, review.purpose);
     if (stage == ReviewStage::refusal) {
       if (!is_done) memory.refusal_s = now_s + 2 * waiting_look_s;
       return;
@@ -129,13 +128,6 @@ class Supervisor : GuestLook {
     if (step.end == ReviewEnd::released && !review.has_revised) count_attempt();
   }
 
-  void forget_attempts() {
-    memory.retry = {};
-    memory.attempts = 0;
-  }
-  bool has_untried_node() const {
-    return s.member_count() > 2 && memory.attempts + 1U < s.member_count();
-  }
   void count_attempt() {
     memory.attempts = static_cast<std::uint8_t>(memory.attempts == 255 ? 128 : memory.attempts + 1);
   }
@@ -144,49 +136,11 @@ class Supervisor : GuestLook {
     begin_review(*this, ReviewStage::hold, HoldPurpose::retry);
   }
 
-  // --- for a command -----------------------------------------------------------------------------
-
-  void take_up_wish() {
-    switch (memory.wish) {
-      case Wish::none: return;
-      case Wish::settle:
-      case Wish::retry: return settle();
-      case Wish::let_move: return begin_review(*this, ReviewStage::hold, HoldPurpose::let_move);
-      case Wish::cancel: return begin_review(*this, ReviewStage::holding, HoldPurpose::cancel);
-      case Wish::stay: return begin_review(*this, ReviewStage::constraint, HoldPurpose::cancel);
-      case Wish::probe: return begin_review(*this, ReviewStage::holding, HoldPurpose::check);
-    }
-  }
-
-  void settle() {
-    if (is_busy(s, r) || needs_cleanup(*this)) return;
-    if (is_held() && memory.checked_in != circumstances())
-      return begin_review(*this, ReviewStage::hold, HoldPurpose::check);
-    if (memory.wish == Wish::retry && state.hold == Hold::retry && has_untried_node())
-      return retry_migration();
-    if (state.hold == Hold::dependency && s.is_quorate && !look.holds.revision().empty()) return;
-    memory.wish = Wish::none;
-    // The command's next change may free the guest in a way that its circumstances do not show.
-    memory.checked_in = 0;
-  }
-
-  // A review that has run out of time is begun anew: a monitor that Pacemaker had already sent can
-  // fail after the refresh.
-  void note_end_of_wish(ReviewStage stage, const Review& review) {
-    if (is_trouble(step.end) && stage >= ReviewStage::constraint) return;
-    if (step.end == ReviewEnd::too_late) memory.is_too_late = true;
-    if (memory.wish > Wish::retry) memory.wish = Wish::none;
-    const bool has_checked = review.purpose == HoldPurpose::check && stage >= ReviewStage::hold;
-    if (has_checked && step.end == ReviewEnd::done) memory.checked_in = circumstances();
-  }
-
-  // --- for the service ---------------------------------------------------------------------------
-
   void choose() {
-    if (is_held() && state.place != Place::member) {
-      if (look.is_due(memory.rescue_s)) begin_review(*this, ReviewStage::hold, HoldPurpose::rescue);
-      return;
-    }
+    const bool is_astray = is_held() && state.place != Place::member;
+    if (is_astray && look.is_due(memory.rescue_s))
+      return begin_review(*this, ReviewStage::hold, HoldPurpose::rescue);
+    if (begin_requested_review(*this) || is_astray) return;
     if (refusal_is_due()) return begin_review(*this, ReviewStage::refusal, HoldPurpose::check);
     // The service of that node has stopped, after its own attempt ran out of time.
     if (is_held() && node_cannot_stop() && look.is_due(memory.check_s)) {
@@ -194,7 +148,7 @@ class Supervisor : GuestLook {
       return begin_review(*this, ReviewStage::hold, HoldPurpose::let_move, 0);
     }
     if (must_yield()) return begin_review(*this, ReviewStage::holding, HoldPurpose::check);
-    if (review_hold() || allow_start()) return;
+    if (review_hold() || !look.supervises() || allow_start()) return;
     if (state.is_pending || has_job()) return look.decision.look_within(waiting_look_s);
     // The end of a call brings the next look.
     if (look.calls >= most_calls) return;
@@ -254,12 +208,15 @@ class Supervisor : GuestLook {
     return memory.has_yielded;
   }
 
-  // While the guest is on a member, only that node acts. Returns whether it does.
+  // While the guest is on a member, only that node acts, or one that serves its request. Returns
+  // whether it does.
   bool review_hold() {
-    if (!is_held() || !is_here() || state.is_pending) return false;
+    if (!is_held() || !(is_here() || is_served()) || state.is_pending) return false;
     // Whoever ends a maintenance holds the guest first, and is about to have it probed. A release
     // in between would stop what is ordered after it.
-    if (settings.is_in_maintenance && !look.is_due(memory.held_s + check_every_s)) return false;
+    const bool is_awaited = is_served() && !settings.request.is_urgent();
+    if (settings.is_in_maintenance && !is_awaited && !look.is_due(memory.held_s + check_every_s))
+      return false;
     const bool has_changed = memory.checked_in != 0 && memory.checked_in != circumstances();
     if (state.is_failed && local.history.is_ill && !is_elsewhere()) {
       begin_review(*this, ReviewStage::hold, HoldPurpose::recover, 0);
@@ -267,7 +224,9 @@ class Supervisor : GuestLook {
       memory.checked_in = circumstances();
       memory.check_s = now_s + check_every_s;
       begin_review(*this, ReviewStage::hold, HoldPurpose::check);
-    } else if (state.hold == Hold::retry && retry_is_due()) {
+    } else if (is_retry_requested(*this)) {
+      if (!has_pending_action(s) && !is_busy(s, r) && !needs_cleanup(*this)) retry_migration();
+    } else if (state.hold == Hold::retry && is_here() && retry_is_due()) {
       retry_migration();
     }
     return memory.review.is_open();
@@ -382,7 +341,7 @@ void revise_holds_if_due(Look& look) {
   look.decision.look_within(waiting_look_s);
   const bool is_awaited =
       look.host.leave || std::ranges::any_of(look.host.guests, [](const LocalGuest& guest) {
-        return guest.memory.review.is_open() || guest.memory.wish != Wish::none;
+        return guest.memory.review.is_open() || guest.memory.progress.is_served;
       });
   if (look.has_edited() || !look.s.is_quorate) return;
   if (!is_awaited && !(look.supervises() && look.is_due(memory.revision_s))) return;

@@ -1,7 +1,7 @@
 // What a node owes its guests apart from their jobs, and when: it reviews holds (hold_review.hpp),
 // lets a migration yield to a recovery, allows failed starts again, adopts guests that it has
-// found, and sweeps up after those that have left. For a command, it works only on the guests that
-// have a wish.
+// found, and sweeps up after those that have left. It also sees to the guests of other nodes whose
+// requests it serves (guest_request.hpp).
 #pragma once
 
 #include "model/jobs/look.hpp"

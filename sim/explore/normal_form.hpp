@@ -281,8 +281,8 @@ inline void forget_times(GuestInProcess& guest, bool leaves) {
   jobs::GuestMemory& memory = guest.memory;
   const jobs::GuestMemory m = memory;
   memory = {.review = m.review,
-            .wish = m.wish,
-            .cancelled_target = m.cancelled_target,
+            .progress = m.progress,
+            .boot_checks = m.boot_checks,
             .observed_in = m.review.is_open() || leaves ? m.observed_in : 0,
             .is_absent = m.is_absent,
             .nodes = m.nodes,
@@ -297,6 +297,7 @@ inline void forget_times(GuestInProcess& guest, bool leaves) {
             .yield_s = 1,
             .start = {.next_s = 1},
             .sweep_s = m.sweep_s == 0 ? 0 : 2 * end_of_review_s};
+  memory.progress.waits_since_s = 0;
   const jobs::CallEnd& ended = guest.ended;
   const bool may_repeat =
       ended.call != jobs::Call::none && !(ended.call == jobs::Call::refresh && ended.ok);

@@ -90,13 +90,6 @@ void mislead_service(ResourceState& state, LocalGuest& local, Node self) {
   if (planted(Flaw::migration_never_yields)) local.history.is_sending = false;
 }
 
-void skip_hold(LocalGuest& local, std::int64_t now_s) {
-  if (local.memory.wish != Wish::cancel || local.memory.review.is_open()) return;
-  local.memory.review = {
-      .stage = ReviewStage::holding, .purpose = node::HoldPurpose::cancel, .until_s = now_s};
-  local.ended = {.call = Call::hold};
-}
-
 }  // namespace
 
 Decision decide(const Snapshot& s, Host& host) {
@@ -109,10 +102,15 @@ Decision decide(const Snapshot& s, Host& host) {
     ResourceState& state = seen.resources[r];
     if (planted(Flaw::foreign_hold_released) && state.hold == node::Hold::foreign)
       state.hold = node::Hold::retry;
-    if (planted(Flaw::cancel_without_hold)) skip_hold(host.guests[r], host.now_s);
     if (is_service) mislead_service(state, host.guests[r], host.self);
   }
   Decision decision = sound_decide(seen, host);
+  for (Resource r = 0; r < s.resources.size() && planted(Flaw::cancel_without_hold); ++r) {
+    GuestStep& step = decision.guests[r];
+    if (step.call != Call::hold || step.cause != node::HoldCause::cancellation) continue;
+    step.call = Call::abort_migration;
+    host.guests[r].memory.review.stage = ReviewStage::aborting;
+  }
   for (Resource r = 0; r < s.resources.size() && is_service; ++r) {
     const ResourceSettings& before = s.configuration.resources[r];
     const bool stays =

@@ -66,9 +66,7 @@ void list_call(const W& w, unsigned domain, const GuestInProcess& guest, NodeId 
   };
   const bool awaits_method =
       guest.has_launched && is_of_service(w.domains[domain].places[index(host)].runs[0].method);
-  // A command has its own timeout.
-  const bool aborts =
-      guest.asked.call == jobs::Call::abort_migration && process == Process::service;
+  const bool aborts = guest.asked.call == jobs::Call::abort_migration;
   if (aborts || awaits_method) push_kind(Kind::call_timeout);
   if (!awaits_method) push_kind(Kind::call_step);
 }
@@ -127,8 +125,8 @@ template <PacemakerWorld W>
 bool is_attended(const W& w, unsigned domain) {
   const auto& control = w.controls[domain];
   const auto runs = [](const GuestOnNode& guest) { return guest.service.is_at_work(); };
-  return w.has_service &&
-         (control.command.is_running() || std::ranges::any_of(control.nodes, runs));
+  return w.has_service && (control.command.is_running() || control.request.exists() ||
+                           std::ranges::any_of(control.nodes, runs));
 }
 
 template <PacemakerWorld W, class Push>
@@ -230,7 +228,7 @@ void end_service(W& w, NodeId n) {
   for (auto& control : w.controls) {
     control.nodes[index(n)].job.memory = {};
     control.nodes[index(n)].job.reconnection = {};
-    control.nodes[index(n)].job.ended = 0;
+    control.nodes[index(n)].job.ended = control.nodes[index(n)].ended_request = 0;
     control.is_restored = false;
   }
   w.jobs[index(n)].ended_drains = {};
@@ -300,9 +298,8 @@ void begin_command(W& w, const Choice& c) {
   if (c.kind != Kind::xvm_cancel) return;
   const Claim& claim = w.domains[c.domain].newest;
   command.command = jobs::Command::cancel_migration;
-  command.guest.source = claim.owner;
-  command.guest.memory.wish = jobs::Wish::cancel;
-  command.guest.memory.cancelled_target = static_cast<jobs::Node>(claim.other);
+  command.source = claim.owner;
+  command.target = claim.other;
 }
 
 template <RgmWorld W>

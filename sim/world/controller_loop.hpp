@@ -1,8 +1,9 @@
-// The loops around jobs::decide() of a simulated service and of a waiting command: the counterpart
+// The loops around jobs::decide() of a simulated service, and a waiting command: the counterpart
 // of agent/cluster/controller/node_controller.cpp. A service's decision and its commit are two
 // events.
 #pragma once
 
+#include "model/jobs/guest_request.hpp"
 #include "sim/world/backup_wait.hpp"
 #include "sim/world/jobs.hpp"
 
@@ -23,7 +24,11 @@ bool runs_controller(const W& w, NodeId n) {
 // Otherwise a change of the configuration can wait for some seconds.
 template <PacemakerWorld W>
 bool is_concerned(const W& w, NodeId n) {
-  const auto has_mark = [n](const auto& control) {
+  const auto has_mark = [&](const auto& control) {
+    const NodeId source{control.request.source};
+    if (control.request.exists() && (source == n || source == NodeId::none ||
+                                     undecided_nodes(w).contains(source) || !is_member(w, source)))
+      return true;
     return control.hold != node::Hold::none || control.has_refused || control.is_restarting ||
            control.nodes[index(n)].service.ended.call != jobs::Call::none;
   };
@@ -75,6 +80,7 @@ jobs::Host host_of(const W& w, NodeId n) {
                          works_on_job(w, d, n) && awaits_backup(w.domains[d], n),
                          guest.job.report});
     host.ended.jobs.push_back(guest.job.ended);
+    host.ended.guests.push_back(guest.ended_request);
     const pacemaker::Cell& cell = w.pacemaker.cells[d][index(n)];
     jobs::LocalGuest& local = host.guests.emplace_back(local_guest(guest.service));
     local.history = guest.history;
@@ -106,6 +112,7 @@ bool has_work(const W& w, NodeId n) {
                         host.jobs[d].memory != guest.job.memory ||
                         host.jobs[d].reconnection != guest.job.reconnection;
     if ((of_job && host.runs_jobs) || decision.guests[d] != jobs::GuestStep{} ||
+        host.guests[d].memory.progress.has_failed != guest.service.memory.progress.has_failed ||
         review != guest.service.memory.review || guest.service.ended != jobs::CallEnd{})
       return true;
   }
@@ -160,6 +167,7 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     if (w.controls[d].is_restored && work != jobs::Work::none && work != jobs::Work::abort)
       note_harm(s.deeds, d, {Violation::request_repeated, n});
     guest.job.ended = host.ended.jobs[d];
+    guest.ended_request = host.ended.guests[d];
     guest.job.has_expired = false;
     guest.job.memory = host.jobs[d].memory;
     guest.job.reconnection = host.jobs[d].reconnection;
@@ -240,38 +248,38 @@ void commit_decision(W& w, NodeId n, Scratch& s) {
 template <PacemakerWorld W>
 bool submit_command(W& w, unsigned domain, JobSnapshot<W>& snapshot, Scratch& s) {
   CommandProcess& command = w.controls[domain].command;
-  for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs = false;
-  const jobs::PlannedChange plan = plan_change(
-      snapshot,
-      {command.command, {domain}, static_cast<jobs::Node>(command.target), command.consent});
-  if (plan.submission != jobs::Submission::later) command.guest.memory.wish = jobs::Wish::settle;
+  const auto target = static_cast<jobs::Node>(command.target);
+  jobs::PlannedChange plan{.next = snapshot.configuration};
+  if (command.command == jobs::Command::cancel_migration) {
+    if (!snapshot.is_quorate) return false;
+    plan.next.resources[domain].request = {jobs::RequestGoal::cancel,
+                                           static_cast<jobs::Node>(command.source), target};
+    command.has_asked = true;
+  } else {
+    for (jobs::ResourceState& state : snapshot.resources) state.takes_jobs = false;
+    plan = plan_change(snapshot, {command.command, {domain}, target, command.consent});
+    // Its consent is only to get past the refusals. JobCommand has the one to a later reboot.
+    if (plan.next.resources[domain].request.goal == jobs::RequestGoal::migrate)
+      request_settling(snapshot, plan.next, domain);
+  }
+  number_requests(snapshot, plan.next);
+  command.has_submitted = plan.submission != jobs::Submission::later;
   commit(w, snapshot, plan.next, command.host, s);
   return !plan.is_refused();
 }
 
 // It commits at once.
 template <PacemakerWorld W>
-void look_as_command(W& w, unsigned domain, Scratch& s) {
+void stand_in(W& w, unsigned domain, const JobSnapshot<W>& snapshot, Scratch& s) {
   CommandProcess& command = w.controls[domain].command;
   GuestInProcess& guest = command.guest;
-  const bool has_submitted = guest.memory.wish != jobs::Wish::none;
-  const bool answers =
-      in_touch(w, command.host) &&
-      pacemaker::is_online(w.pacemaker, command.host, w.pacemaker.nodes[index(command.host)].side);
-  if (!answers) {
-    if (!has_submitted) command = {};
-    return;
-  }
-  JobSnapshot<W> snapshot(w, command.host, undecided_nodes(w));
-  if (!has_submitted) {
-    if (!submit_command(w, domain, snapshot, s)) command = {};
-    return;
-  }
   jobs::Host host{.now_s = uptime_s(w),
                   .runs_jobs = false,
                   .has_committed = command.has_committed,
                   .guests = std::vector<jobs::LocalGuest>(snapshot.resources.size()),
                   .memory = command.memory};
+  // It has the memory and the calls of only its own guest.
+  for (jobs::LocalGuest& other : host.guests) other.is_calling = true;
   host.guests[domain] = local_guest(guest);
   const jobs::Decision decision = decide(snapshot, host);
   take_step(guest, host.guests[domain], decision.guests[domain]);
@@ -279,7 +287,33 @@ void look_as_command(W& w, unsigned domain, Scratch& s) {
   command.has_committed = decision.next != snapshot.configuration;
   if (!decision.next.holds.empty()) note_release(w, domain, command.host, guest);
   commit(w, snapshot, decision.next, command.host, s);
-  if (guest.memory.wish == jobs::Wish::none) command = {};
+}
+
+// As ClusterOperation::settle().
+template <PacemakerWorld W>
+void look_as_command(W& w, unsigned domain, Scratch& s) {
+  CommandProcess& command = w.controls[domain].command;
+  const bool answers =
+      in_touch(w, command.host) &&
+      pacemaker::is_online(w.pacemaker, command.host, w.pacemaker.nodes[index(command.host)].side);
+  if (!answers) {
+    if (!command.has_submitted) command = {};
+    return;
+  }
+  JobSnapshot<W> snapshot(w, command.host, undecided_nodes(w));
+  if (!command.has_submitted) {
+    if (!submit_command(w, domain, snapshot, s)) command = {};
+  } else if (is_unfinished(snapshot, domain)) {
+    if (needs_stand_in(snapshot)) stand_in(w, domain, snapshot, s);
+  } else if (command.has_asked || !needs_settling(snapshot, snapshot.configuration, domain)) {
+    command = {};
+  } else if (snapshot.is_quorate && takes_request(snapshot)) {
+    jobs::Configuration next = snapshot.configuration;
+    request_settling(snapshot, next, domain);
+    number_requests(snapshot, next);
+    command.has_asked = true;
+    commit(w, snapshot, next, command.host, s);
+  }
 }
 
 }  // namespace xvm::sim

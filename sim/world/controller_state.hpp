@@ -16,10 +16,9 @@ struct GuestInProcess {
   jobs::GuestMemory memory{};
   jobs::GuestStep asked{};  // the call that runs
   jobs::CallEnd ended{};
-  NodeId source = NodeId::none;  // of the migration that it interrupts
-  bool has_launched = false;     // the method that its call stands for
-  bool has_succeeded = false;    // ... and that has ended well
-  bool met_silence = false;      // of an offline node's hypervisor, at the last observation
+  bool has_launched = false;   // the method that its call stands for
+  bool has_succeeded = false;  // ... and that has ended well
+  bool met_silence = false;    // of an offline node's hypervisor, at the last observation
 
   constexpr bool is_calling() const { return asked.call != jobs::Call::none; }
   constexpr bool is_at_work() const { return is_calling() || memory.review.is_open(); }
@@ -33,6 +32,9 @@ struct CommandProcess {
   jobs::Command command = jobs::Command::start;
   NodeId host = NodeId::none;
   NodeId target = NodeId::none;
+  NodeId source = NodeId::none;  // of the migration that it cancels
+  bool has_submitted = false;
+  bool has_asked = false;  // for its guest to be settled
   bool has_committed = false;
   bool evacuates = false;  // the watcher has called it
   node::Consent consent{true, true};
@@ -75,6 +77,7 @@ struct GuestOnNode {
   std::uint16_t monitored_as = 0;  // what the last monitor began with, as one number
   std::uint32_t left_s = 0;        // when this target of a migration ceased to be a member
   std::uint32_t evacuation_tries = 0;
+  jobs::RequestId ended_request = 0;  // see jobs::EndedRequests
   bool autostarts = false;
   bool was_ill = false;           // at some moment since the last action began
   bool has_failed = false;        // see HealthyStop
@@ -104,6 +107,7 @@ struct ControlOf {
   std::array<GuestOnNode, Nodes> nodes{};
   CommandProcess command{};
   jobs::Job job{};
+  jobs::GuestRequest request{};
   jobs::Job saved_job{};     // the last one, as a configuration that was saved then has it
   bool is_restored = false;  // `job` is that, and no service has forgotten anything since
   node::Hold hold = node::Hold::none;                    // of ours; Pacemaker only knows is-managed

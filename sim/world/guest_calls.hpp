@@ -28,6 +28,8 @@ struct GuestCall {
     switch (guest.asked.call) {
       case jobs::Call::observe: return observe();
       case jobs::Call::observe_here: return jobs::CallEnd{.seen = seen_on(host)};
+      case jobs::Call::check_boot:
+        return jobs::CallEnd{.could_boot = has_what_it_needs(w, domain, NodeId{guest.asked.on})};
       case jobs::Call::hold:
         return jobs::CallEnd{.ok = take_hold(w, {domain, guest.asked.cause, host, source()}, s)};
       case jobs::Call::abort_migration: return abort_migration();
@@ -48,8 +50,7 @@ struct GuestCall {
  private:
   auto& d() const { return w.domains[domain]; }
   unsigned side() const { return w.pacemaker.nodes[index(host)].side; }
-  // A service interrupts only the migrations from its own node.
-  NodeId source() const { return guest.source == NodeId::none ? host : guest.source; }
+  NodeId source() const { return guest.asked.on == jobs::no_node ? host : NodeId{guest.asked.on}; }
   NodeSet active() const {
     return pacemaker::status_of(w.pacemaker, side(), resource_at(domain)).active;
   }

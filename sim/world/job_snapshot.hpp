@@ -122,6 +122,7 @@ class JobSnapshot : public jobs::Snapshot {
                                        constraint_of(w_, d), static_cast<jobs::Node>(r.preferred),
                                        !r.enabled && off == TargetRole::stopped});
     configuration.resources.back().health_bans = w_.pacemaker.resources[d].health_bans.bits();
+    configuration.resources.back().request = w_.controls[d].request;
     resources.push_back(
         {.nodes = status.active.bits(),
          .is_managed = r.managed && !status.blocked,

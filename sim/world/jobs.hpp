@@ -3,7 +3,6 @@
 
 #include "model/jobs/change.hpp"
 #include "model/jobs/drain.hpp"
-#include "model/jobs/reboot.hpp"
 #include "sim/world/by_hand.hpp"
 #include "sim/world/job_snapshot.hpp"
 
@@ -69,6 +68,7 @@ void commit(W& w, const jobs::Snapshot& snapshot, const jobs::Configuration& nex
       note_harm(s.deeds, d, {Violation::request_repeated, host});
     control.is_restored &= settings.job.id == control.job.id;
     control.job = settings.job;
+    control.request = settings.request;
     if (control.job.state == jobs::JobState::queued && control.job.id != 0)
       control.saved_job = control.job;
     control.is_restarting = settings.role == jobs::TargetRole::restarting;
@@ -172,19 +172,13 @@ inline jobs::Change change_of(const Choice& c) {
 // What has to wait, the other commands of a seed cover.
 template <PacemakerWorld W>
 void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
-  jobs::Change change = change_of(c);
+  const jobs::Change change = change_of(c);
   JobSnapshot<W> snapshot(w, change.command == jobs::Command::leave ? c.node : console,
                           undecided_nodes(w));
   const jobs::Node n = change.node;
   if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
   if (change.command == jobs::Command::undrain)
     snapshot.configuration.resources[c.domain].drained_from = n;
-  // A repeated drain stands for the command that has waited for Pacemaker's own migrations.
-  for (const jobs::Resource r : refused_guests(snapshot)) {
-    if (change.command != jobs::Command::drain || !is_ours(snapshot.resources[r].hold)) continue;
-    const jobs::Node target = target_of_reboot(snapshot, r, n, change.consent);
-    if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};
-  }
   commit(w, snapshot, plan_change(snapshot, change).next, console, s);
 }
 

@@ -2,6 +2,7 @@
 
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/guest/control/find_domain.hpp"
+#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/hypervisor/job_wait.hpp"
@@ -99,14 +100,15 @@ void MoveUnderWay::remove_hint() const {
   });
 }
 
-jobs::CallEnd abort_migration(Options resource, Deadline deadline) {
+jobs::CallEnd abort_migration(Options resource, const std::string& source, Deadline deadline) {
   if (!complete(resource).empty()) return {.ok = false};
   const Prepared p = prepare_resource(resource);
   if (!p.errors.empty()) return {.ok = false};
   const MoveUnderWay move(p, deadline);
   const std::optional<Claim> claim = move.newest_claim();
   if (!claim) return {.ok = false};
-  if (!claim->is_moving()) return {.has_arrived = !claim->held_by(p.resource->self)};
+  const NodeId home = source.empty() ? p.resource->self : node_called(source, p.resource->nodes);
+  if (!claim->is_moving()) return {.has_arrived = !claim->held_by(home)};
   return {.ok = move.abort(*claim).empty(), .has_arrived = !move.too_late(*claim).empty()};
 }
 

@@ -38,7 +38,7 @@ class MoveUnderWay {
   Deadline end_;
 };
 
-// The call of that name (model/jobs/local_guest.hpp), for a migration from this node.
-jobs::CallEnd abort_migration(Options resource, Deadline deadline);
+// The call of that name (model/jobs/local_guest.hpp). An empty `source` is this node.
+jobs::CallEnd abort_migration(Options resource, const std::string& source, Deadline deadline);
 
 }  // namespace xvm::agent

@@ -22,6 +22,7 @@
 #include "agent/pacemaker/rules.hpp"
 #include "agent/system/files/ascii_json.hpp"
 #include "model/node/left_behind.hpp"
+#include "model/text/json_parse.hpp"
 
 #include <algorithm>
 #include <cstdlib>
@@ -45,10 +46,12 @@ bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node pri
   return std::ranges::none_of(all, [](const auto& one) { return one.second == "lrm://"; });
 }
 
-// A job or drain keeps its request. A new one gets that of this process.
-std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::string& stored) {
+// A job or drain keeps its request. A new one gets that of this process, or else the one that it
+// follows from.
+std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::string& stored,
+                         const std::string& cause = {}) {
   if (id == before) return stored;
-  std::optional<Request> request = own_request();
+  std::optional<Request> request = own_request() ? own_request() : json::parse<Request>(cause);
   if (id == 0 || !request) return {};
   request->id = id;
   return in_ascii(json::dump(*request));
@@ -133,6 +136,9 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
   pacemaker::JobMark mark = pacemaker::job_of(primitive);
   mark.job.source = node_called(mark.source);
   mark.job.target = node_called(mark.target);
+  pacemaker::RequestMark asked = pacemaker::request_of(primitive);
+  asked.request.source = node_called(asked.source);
+  asked.request.target = node_called(asked.target);
   const pugi::xml_node location = move_constraint_of(cib(), id);
   const auto meta = [&](const char* name) { return pacemaker::own_meta(primitive, name); };
   const bool is_restarting = pacemaker::is_restarting(primitive);
@@ -146,7 +152,8 @@ void CibSnapshot::read_resource(pugi::xml_node primitive) {
        .is_unmanaged = pacemaker::hold_of(primitive) == node::Hold::foreign,
        .drained_from = node_called(meta(drained_from)),
        .was_stopped_with_all = !meta(stopped_on).empty(),
-       .stopped_on = node_called(meta(stopped_on))});
+       .stopped_on = node_called(meta(stopped_on)),
+       .request = asked.request});
   const bool is_cloned =
       primitive.select_node("ancestor::clone | ancestor::master | ancestor::bundle");
   jobs::ResourceState& state = resources.emplace_back(
@@ -341,9 +348,16 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
   if (next == before) return;
   const std::string id = id_of(r);
   const pugi::xml_node element = pacemaker::find_primitive(copy, id);
-  pacemaker::set_job(
-      element, {next.job, name_of(next.job.source), name_of(next.job.target),
-                request_text(next.job.id, before.job.id, pacemaker::job_of(element).request)});
+  const std::string requester = pacemaker::request_of(element).requester;
+  // A reboot by consent is still that person's request.
+  const std::string cause =
+      before.request.consent.reboot && next.request != before.request ? requester : "";
+  pacemaker::set_job(element, {next.job, name_of(next.job.source), name_of(next.job.target),
+                               request_text(next.job.id, before.job.id,
+                                            pacemaker::job_of(element).request, cause)});
+  pacemaker::set_request(element,
+                         {next.request, name_of(next.request.source), name_of(next.request.target),
+                          request_text(next.request.id, before.request.id, requester, cause)});
   const auto set = [&](const char* name, const std::string& value) {
     pacemaker::set_meta(element, name, value);
   };

@@ -85,12 +85,17 @@ GuestCallResult result_of(const GuestCallOrder& o) {
     case Call::none: break;
     case Call::observe: return observe_copies(o);
     case Call::observe_here: return {{.seen = o.access.observe(o.guest, o.self)}};
+    case Call::check_boot: {
+      const std::string obstacle = o.access.obstacle(o.guest, o.node);
+      return {{.could_boot = obstacle.empty()},
+              obstacle.empty() ? "" : "it cannot boot on " + o.node + ": " + obstacle};
+    }
     case Call::hold:
       return unless_failed(
           pacemaker::take_hold(crm.within(10'000), {resource, o.step.cause}).error);
     case Call::abort_migration: {
       const jobs::CallEnd end =
-          o.access.abort_migration(o.guest, in_seconds(timeout_s(o.step.call)));
+          o.access.abort_migration(o.guest, o.node, in_seconds(timeout_s(o.step.call)));
       return {end, end.ok ? "" : "its migration could not be aborted"};
     }
     case Call::send_shutdown: return unless_failed(shut_down_copies(o));

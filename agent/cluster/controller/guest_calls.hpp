@@ -17,6 +17,7 @@ struct GuestCallOrder {
   HostPrograms programs{};
   GuestAccess access{};
   CrmStatus status{};
+  std::string node{};                  // see GuestStep::on
   std::string cib{};                   // only for Call::forget_node
   std::vector<std::string> targets{};  // see GuestStep::asks_targets
 };

@@ -45,8 +45,7 @@ bool GuestSupervisor::collect_ended() {
 bool GuestSupervisor::is_at_work() const {
   return std::ranges::any_of(guests_, [](const auto& one) {
     const Guest& guest = one.second;
-    return guest.call.valid() || guest.ended.call != Call::none || guest.memory.review.is_open() ||
-           guest.memory.wish != jobs::Wish::none;
+    return guest.call.valid() || guest.ended.call != Call::none || guest.memory.review.is_open();
   });
 }
 
@@ -93,9 +92,10 @@ void GuestSupervisor::begin_call(const CibSnapshot& s, jobs::Resource r,
   const std::string resource = s.id_of(r);
   if (step.call == Call::send_shutdown) announce_shutdown(s, resource);
   if (step.call == Call::abort_migration && !setup_.self.empty())
-    setup_.tell(resource + ": cancelling its migration, which delays a recovery");
-  GuestCallOrder order{step,          options_of(s, resource), setup_.self, setup_.programs,
-                       setup_.access, s.schedule().status};
+    setup_.tell(resource + ": cancelling its migration, " +
+                (step.on == jobs::no_node ? "which delays a recovery" : "as requested"));
+  GuestCallOrder order{step,          options_of(s, resource), setup_.self,       setup_.programs,
+                       setup_.access, s.schedule().status,     s.name_of(step.on)};
   if (step.call == Call::forget_node) order.cib = s.text();
   if (step.asks_targets) order.targets = s.boot_targets(r);
   guests_[resource].call = in_worker([order] { return carry_out(order); }, wake_);
@@ -118,7 +118,7 @@ void GuestSupervisor::tell_result(const std::string& resource, Guest& guest,
   const Call call = result.end.call;
   if (call == Call::reconcile && !result.text.empty()) tell_once(guest, result.text);
   if (call == Call::adopt && !result.text.empty()) setup_.tell(result.text);
-  if (call == Call::write_utilization && !result.text.empty())
+  if ((call == Call::write_utilization || call == Call::check_boot) && !result.text.empty())
     setup_.tell(resource + ": " + result.text);
   const bool allows_start =
       (call == Call::clear_fail_count || call == Call::refresh) && !guest.memory.review.is_open();

@@ -19,7 +19,7 @@ struct ControllerSetup {
   GuestAccess access{};
   Tell tell = [](const std::string&) {};
   Options locations{};
-  std::string self{};  // empty: a command
+  std::string self{};  // empty: a command, which looks only while no node has a service
   bool runs_jobs = true;
 };
 
@@ -46,12 +46,11 @@ class GuestSupervisor {
   void execute(const CibSnapshot& s, const jobs::Host& host, const jobs::Decision& decision);
 
   Guest& operator[](const std::string& resource) { return guests_[resource]; }
-  // A call runs, a review is open, or a command has a wish.
+  // A call runs, or a review is open.
   bool is_at_work() const;
 
-  Options options_of(const CibSnapshot& s, const std::string& resource) const;
-
  private:
+  Options options_of(const CibSnapshot& s, const std::string& resource) const;
   void begin_call(const CibSnapshot& s, jobs::Resource r, const jobs::GuestStep& step);
   void tell_result(const std::string& resource, Guest& guest, const GuestCallResult& result);
   void tell_end(const std::string& resource, jobs::ReviewEnd end, bool leaves);

@@ -11,6 +11,7 @@
 #include "agent/pacemaker/schedule_cache.hpp"
 #include "agent/pacemaker/transient_amounts.hpp"
 #include "agent/system/process/background_call.hpp"
+#include "model/jobs/guest_request.hpp"
 
 #include <fmt/format.h>
 
@@ -90,14 +91,6 @@ std::string NodeController::read() {
       return !objection.empty();
     };
   }
-  snapshot_->can_boot = [this](jobs::Resource r, jobs::Node n) {
-    const std::string id = snapshot_->id_of(r);
-    const std::string obstacle =
-        setup_.access.obstacle(supervisor_.options_of(*snapshot_, id), snapshot_->name_of(n));
-    if (!obstacle.empty())
-      tell_once(fmt::format("{}: it cannot boot on {}: {}", id, snapshot_->name_of(n), obstacle));
-    return obstacle.empty();
-  };
   note_sources(snapshot_->cib().child("configuration"));
   return {};
 }
@@ -132,18 +125,27 @@ bool NodeController::is_concerned() {
 }
 
 CibWatch::End NodeController::await_change(Deadline latest) {
-  const bool follows_status = !is_service() || working_.contains(setup_.self);
+  // A command waits for what this service does once Pacemaker has finished.
+  const auto may_serve = [this](const std::string& n) {
+    return n == setup_.self || lacks_service(n);
+  };
+  const bool follows_status = !is_service() || working_.contains(setup_.self) ||
+                              std::ranges::any_of(requested_, may_serve) ||
+                              std::ranges::any_of(working_, may_serve);
   return cib_.await(follows_status ? CibPart::whole : CibPart::configuration, latest, rested_);
 }
 
 void NodeController::await_news(Deadline latest) {
   latest = std::max(latest, rested_);
   if (!has_passed(next_look_)) latest = std::min(latest, next_look_);
-  if (working_.empty()) return (void)cib_.await(CibPart::whole, latest, rested_);
+  // A service changes the configuration when it has finished.
+  if (working_.empty() && (requested_.empty() || stands_in_))
+    return (void)cib_.await(CibPart::whole, latest, rested_);
   // The scheduler competes with the migrations for the CPU.
-  const std::set<std::string> before = working_;
+  const std::pair before{working_, requested_};
   while (cib_.await(CibPart::configuration, latest) == CibWatch::End::change &&
-         CibWatch::Clock::now() < latest && ask_sources() && working_ == before) {
+         CibWatch::Clock::now() < latest && ask_sources() &&
+         std::pair{working_, requested_} == before) {
   }
 }
 
@@ -164,6 +166,10 @@ void NodeController::note_sources(pugi::xml_node configuration) {
   const bool has_jobs = !sources_.empty();
   for (const auto& [resource, node] : pacemaker::health_bans_in(configuration))
     sources_.insert(node);
+  requested_.clear();
+  for (const auto& [resource, mark] : pacemaker::requests_in(configuration))
+    requested_.insert(mark.source);
+  sources_.insert(requested_.begin(), requested_.end());
   if (has_jobs) return;
   // A reservation has outlasted its jobs.
   for (const pugi::xml_node one : configuration.child("nodes").children("node")) {
@@ -178,13 +184,21 @@ bool NodeController::leads_any() const {
       (health_.is_sick(setup_.self) || std::ranges::any_of(reconnections_, is_at_work)))
     return true;
   return !jobs_.empty() || std::ranges::any_of(sources_, [this](const std::string& node) {
-    return node == setup_.self || !presence_.is_published(node) ||
-           presence_.of(node) != jobs::Service::running;
+    return node == setup_.self || lacks_service(node);
   });
 }
 
+bool NodeController::lacks_service(const std::string& node) const {
+  return !presence_.is_published(node) || presence_.of(node) != jobs::Service::running;
+}
+
 void NodeController::read_nodes() {
-  presence_.read(working_, uptime_s());
+  std::set<std::string> watched = working_;
+  // A command stands in for services that were killed, or that are too old to serve its request.
+  if (setup_.self.empty() && !(working_.empty() && requested_.empty())) {
+    for (jobs::Node n = 0; n < snapshot_->node_count(); ++n) watched.insert(snapshot_->name_of(n));
+  }
+  presence_.read(watched, uptime_s());
   if (const NodeValues reports = health_attribute(setup_.programs.crm).read(); reports.status)
     health_ = ClusterHealth(reports.all);
 }
@@ -192,7 +206,7 @@ void NodeController::read_nodes() {
 // Without its heartbeat, other nodes take over the jobs of a service that cannot decide. One that
 // is only slow keeps its jobs and its leases.
 void NodeController::show_life() {
-  if (!is_service() || is_stuck_ || working_.empty()) return;
+  if (!is_service() || is_stuck_ || (working_.empty() && requested_.empty())) return;
   if (uptime_s() - published_s_ >= publish_every_s) presence_.publish(published_s_ = uptime_s());
   if (uptime_s() - renewed_s_ < publish_every_s) return;
   renewed_s_ = uptime_s();
@@ -246,8 +260,10 @@ jobs::Host NodeController::observe() {
                   .memory = memory_,
                   .leave = leave_};
   supervisor_.observe(s, failures_, host);
-  for (jobs::Resource r = 0; r < s.resources.size(); ++r)
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     host.ended.jobs.push_back(ended_jobs_[s.id_of(r)]);
+    host.ended.guests.push_back(ended_requests_[s.id_of(r)]);
+  }
   for (jobs::Node n = 0; n < s.node_count(); ++n)
     host.ended.drains.push_back(ended_drains_[s.name_of(n)]);
   if (host.runs_jobs) observe_jobs(host);
@@ -301,7 +317,7 @@ void NodeController::call_libvirt(const std::string& resource, Work work, const 
   o.state_folder = guest.state_folder;
   guest.call = in_worker(
       [access = setup_.access, o, work, node]() -> std::string {
-        if (work == Work::abort) (void)access.abort_migration(o, in_seconds(30));
+        if (work == Work::abort) (void)access.abort_migration(o, {}, in_seconds(30));
         const std::string error =
             (work == Work::abort ? access.abort_job : access.destroy)(o, node);
         return error.empty() ? error : fmt::format("cannot {}: {}", to_text(work), error);
@@ -369,6 +385,9 @@ void NodeController::tell_changes(const jobs::Configuration& next) const {
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     const jobs::Job& before = s.configuration.resources[r].job;
     const jobs::Job& now = next.resources[r].job;
+    const jobs::GuestRequest& request = s.configuration.resources[r].request;
+    if (request.consent.reboot && next.resources[r].request.goal == jobs::RequestGoal::settle)
+      setup_.tell(s.id_of(r) + ": it cannot migrate; rebooting it, as --allow-reboot permits");
     if (now.state == before.state) continue;
     if (before.id != 0 && before.id <= ended_jobs_.at(s.id_of(r)) && !now.exists()) {
       setup_.tell(
@@ -450,8 +469,11 @@ bool NodeController::commit(const jobs::Configuration& next) {
 
 bool NodeController::look() {
   next_look_ = in_seconds(jobs::alert_look_s);
-  if (setup_.self.empty() && !leave_ && sources_.empty() && !supervisor_.is_at_work()) return false;
+  const bool is_command = setup_.self.empty() && !leave_;
+  if (is_command && sources_.empty() && !supervisor_.is_at_work()) return false;
   const CibSnapshot& s = snapshot_with_services();
+  stands_in_ = is_command && needs_stand_in(s);
+  if (is_command && !stands_in_) return false;
   jobs::Host host = observe();
   const jobs::Decision decision = decide(s, host);
   is_stuck_ = !s.error().empty();
@@ -461,8 +483,10 @@ bool NodeController::look() {
   }
   memory_ = host.memory;
   leave_ = host.leave;
-  for (jobs::Resource r = 0; r < s.resources.size(); ++r)
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     ended_jobs_[s.id_of(r)] = host.ended.jobs[r];
+    ended_requests_[s.id_of(r)] = host.ended.guests[r];
+  }
   for (jobs::Node n = 0; n < s.node_count(); ++n)
     ended_drains_[s.name_of(n)] = host.ended.drains[n];
   supervisor_.execute(s, host, decision);

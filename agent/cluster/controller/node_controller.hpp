@@ -48,7 +48,8 @@ class NodeController {
 
   // --- for a command -----------------------------------------------------------------------------
 
-  // Its looks lead only the jobs of nodes that have no service, and work on the wishes.
+  // Its last look has found no node with a service, and has done their work.
+  bool stands_in() const { return stands_in_; }
   GuestSupervisor::Guest& guest(const std::string& resource) { return supervisor_[resource]; }
   // Until another read() is worth a run of the scheduler.
   void await_news(Deadline latest);
@@ -68,7 +69,7 @@ class NodeController {
   // Reads what the services report, and publishes this one's heartbeat. Returns whether that
   // calls for a look.
   bool exchange_reports();
-  // It has a job, a drain or a fault to see to.
+  // It has a job, a drain, a request or a fault to see to.
   bool leads_any() const;
   // ... or a guest is held, by the present configuration. That is much cheaper than read().
   bool is_concerned();
@@ -89,6 +90,7 @@ class NodeController {
   void read_failures();
   bool ask_sources();
   void read_nodes();
+  bool lacks_service(const std::string& node) const;
   void note_sources(pugi::xml_node configuration);
   void show_life();
   std::set<std::string> state_folders() const;
@@ -118,14 +120,17 @@ class NodeController {
   std::map<std::string, EvacuationLock> evacuation_locks_;  // by state directory
   std::unique_ptr<CibSnapshot> snapshot_ = std::make_unique<CibSnapshot>();
   std::int64_t read_s_ = 0;
-  CrmStatus failures_;             // with the fail counts, if there may be any
-  std::set<std::string> sources_;  // nodes with a job, a drain or a health ban
-  std::set<std::string> working_;  // ... that is under way
-  bool has_marks_ = false;         // of a hold, a refusal or a restart
+  CrmStatus failures_;               // with the fail counts, if there may be any
+  std::set<std::string> sources_;    // nodes with a job, a drain, a request or a health ban
+  std::set<std::string> working_;    // ... that is under way
+  std::set<std::string> requested_;  // the sources of requests
+  bool stands_in_ = false;
+  bool has_marks_ = false;  // of a hold, a refusal or a restart
   std::map<std::string, JobOfGuest> jobs_;
   std::map<std::string, jobs::ReconnectionMemory> reconnections_;
-  std::map<std::string, jobs::RequestId> ended_jobs_;    // by resource
-  std::map<std::string, jobs::RequestId> ended_drains_;  // by node
+  std::map<std::string, jobs::RequestId> ended_jobs_;      // by resource
+  std::map<std::string, jobs::RequestId> ended_requests_;  // the same
+  std::map<std::string, jobs::RequestId> ended_drains_;    // by node
   jobs::NodeMemory memory_;
   std::optional<node::LeaveTimeout> leave_;
   std::string delay_;

@@ -11,7 +11,6 @@
 namespace xvm::agent {
 namespace {
 
-using jobs::Wish;
 using node::Hold;
 using testing::HasSubstr;
 using testing::Not;
@@ -83,7 +82,7 @@ TEST_F(Controller, EndsNoHoldAfterTheConfigurationOrTheMembersHaveChanged) {
 TEST_F(Controller, KeepsAGuestThatWouldMoveAfterACancellationUntilItsNodeIsGone) {
   hold();
   cluster.put_in_standby("n1");
-  EXPECT_TRUE(fulfils(Wish::cancel));
+  EXPECT_TRUE(fulfils("cancel n1 n2"));
   EXPECT_TRUE(stays_held());
   EXPECT_EQ(marks().holds["web-rs"], Hold::stay);
   stop_pacemaker_on_n1();
@@ -107,17 +106,17 @@ TEST_F(Controller, GetsNoNodeFencedWherePacemakerWasStopped) {
 
 TEST_F(Controller, RemovesOurConstraintOnlyAfterItsMove) {
   cluster.ask_for_migration();
-  EXPECT_FALSE(fulfils(Wish::settle, 0));
+  EXPECT_FALSE(fulfils("settle n1 -", 0));
   EXPECT_THAT(cluster.configuration(), HasSubstr("cli-prefer"));
   cluster.run("./crm_resource --wait");
-  EXPECT_TRUE(fulfils(Wish::settle));
+  EXPECT_TRUE(fulfils("settle n1 -"));
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
 TEST_F(Controller, LeavesTheConstraintOfAnAdministratorsMove) {
   cluster.ask_for_migration();
   cluster.run("./crm_resource -r web-rs --move --node n2 && ./crm_resource --wait");
-  EXPECT_TRUE(fulfils(Wish::settle));
+  EXPECT_TRUE(fulfils("settle n1 -"));
   EXPECT_THAT(cluster.configuration(), HasSubstr("cli-prefer"));
 }
 
@@ -125,7 +124,7 @@ TEST_F(Controller, LeavesItsConstraintToTheAdministratorIfTheGuestWouldGoBack) {
   cluster.prefer("n1", "1000");
   cluster.ask_for_migration();
   cluster.run("./crm_resource --wait");
-  EXPECT_TRUE(fulfils(Wish::settle));
+  EXPECT_TRUE(fulfils("settle n1 -"));
   EXPECT_THAT(cluster.configuration(), HasSubstr(R"(node="n2" score="INFINITY")"));
 }
 

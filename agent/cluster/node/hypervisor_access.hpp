@@ -12,7 +12,9 @@ namespace xvm::agent {
 
 struct GuestAccess {
   std::function<Seen(const Options& resource, const std::string& node)> observe{};
-  std::function<jobs::CallEnd(const Options& resource, Deadline deadline)> abort_migration{};
+  // An empty `source` is this node.
+  std::function<jobs::CallEnd(const Options& resource, const std::string& source, Deadline)>
+      abort_migration{};
   // Returns why it failed.
   std::function<std::string(const Options& resource, const std::string& node)> destroy{};
   // Needs no claim, but misses a migration that has not reached libvirt yet.

@@ -3,6 +3,7 @@
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/guest/history/request.hpp"
 #include "agent/pacemaker/cib_values.hpp"
+#include "model/jobs/guest_request.hpp"
 
 #include <fmt/format.h>
 
@@ -237,25 +238,58 @@ bool ClusterOperation::follow(const ResourceNames& resources,
   }
 }
 
-bool ClusterOperation::pursue(const ResourceNames& resources, jobs::Wish wish) {
-  for (const std::string& resource : resources) supervised(resource).memory.wish = wish;
-  const auto is_open = [this](const std::string& resource) {
-    const auto r = snapshot().find(resource);
-    if (!r || order_.is_dry_run ||
-        snapshot().resources[*r].kind == jobs::ResourceKind::foreign_guest)
-      return is_busy_with({resource});
-    return supervised(resource).memory.wish != jobs::Wish::none;
-  };
-  // What has come to rest may be set in motion again by the others.
-  // The hold during a probe is no news.
-  const bool is_over = follow(wish == jobs::Wish::probe ? ResourceNames{} : resources, [&] {
-    if (has_committed_ || std::ranges::any_of(resources, is_open)) return false;
-    if (wish > jobs::Wish::retry || !is_busy_with(resources)) return true;
-    for (const std::string& resource : resources) supervised(resource).memory.wish = wish;
-    return false;
+// For the marks that have no request, such as a hold that is older than this command. Returns
+// whether there are any.
+bool ClusterOperation::ask_to_settle(const ResourceNames& resources, std::set<std::string>& asked) {
+  const CibSnapshot& s = snapshot();
+  jobs::Configuration next = s.configuration;
+  ResourceNames unsettled;
+  for (const std::string& resource : resources) {
+    const auto r = s.find(resource);
+    if (!r || asked.contains(resource) || !needs_settling(s, s.configuration, *r)) continue;
+    request_settling(s, next, *r);
+    unsettled.push_back(resource);
+  }
+  if (unsettled.empty() || !s.is_quorate || !takes_request(s)) return !unsettled.empty();
+  number_requests(s, next);
+  has_committed_ = change_cib(order_.crm.within(30'000), [&] { return s.change_to(next); }).empty();
+  if (has_committed_) asked.insert(unsettled.begin(), unsettled.end());
+  return true;
+}
+
+void ClusterOperation::settle(const ResourceNames& resources) {
+  std::set<std::string> asked;
+  (void)follow(resources, [&] {
+    if (has_committed_ || is_busy_with(resources)) return false;
+    return order_.is_dry_run || (!has_request(resources) && !ask_to_settle(resources, asked));
   });
-  for (const std::string& resource : resources) supervised(resource).memory.wish = jobs::Wish::none;
-  return is_over;
+}
+
+bool ClusterOperation::request(const ResourceNames& resources, jobs::RequestGoal goal,
+                               const std::string& source, const std::string& target) {
+  const auto plan = [&]() -> NextCib {
+    if (!read()) return {.refusal = outcome.error};
+    const CibSnapshot& s = snapshot();
+    if (!s.is_quorate) return {.refusal = refusal_of(jobs::Refusal::no_quorum, {}, {})};
+    jobs::Configuration next = s.configuration;
+    for (const std::string& resource : resources) {
+      const auto r = s.find(resource);
+      if (!r) return {.refusal = refusal_of(jobs::Refusal::no_resource, resource, {})};
+      next.resources[*r].request = {goal, source.empty() ? s.node_of(*r) : s.node_called(source),
+                                    s.node_called(target)};
+    }
+    number_requests(s, next);
+    return s.change_to(next);
+  };
+  const Deadline last_write = std::min(deadline_, in_seconds(60));
+  outcome.error = change_cib(order_.crm.within(30'000), plan, [&] {
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    return !has_passed(last_write);
+  });
+  // The hold during a probe is no news.
+  return outcome.error.empty() &&
+         follow(goal == jobs::RequestGoal::probe ? ResourceNames{} : resources,
+                [&] { return !has_request(resources); });
 }
 
 GuestStatus ClusterOperation::status_of(const std::string& resource) const {
@@ -292,6 +326,13 @@ bool ClusterOperation::is_busy_with(const ResourceNames& resources) const {
     const CrmResource* deleted = cluster().resource(resource);
     return deleted != nullptr && (deleted->is_pending() || !deleted->nodes.empty()) &&
            deleted->managed;
+  });
+}
+
+bool ClusterOperation::has_request(const ResourceNames& resources) const {
+  return std::ranges::any_of(resources, [&](const std::string& resource) {
+    const auto r = snapshot().find(resource);
+    return r && snapshot().configuration.resources[*r].request.exists();
   });
 }
 

@@ -1,6 +1,7 @@
 // The steps that all operations share: read the cluster, change its configuration in one write, and
 // follow what Pacemaker makes of that. Whenever the process is killed, the change is made or not,
-// and the service ha-xvm does the rest. Main thread; blocks until the timeout.
+// and the service ha-xvm does the rest. Only while no node has one does a command that waits do its
+// work. Main thread; blocks until the timeout.
 //
 //   ClusterOperation operation(order);
 //   if (operation.apply({.command = jobs::Command::stop}, guests)) operation.settle(guests);
@@ -83,14 +84,15 @@ class ClusterOperation {
 
   // Until `is_over`. False: the time is up.
   bool follow(const ResourceNames& resources, const std::function<bool()>& is_over);
-  // Until the controller has fulfilled that wish for each of them. False: the time is up.
-  bool pursue(const ResourceNames& resources, jobs::Wish wish);
   // Until Pacemaker has nothing more to do for them, and their pins and holds have ended where that
   // is due.
-  void settle(const ResourceNames& resources) { (void)pursue(resources, jobs::Wish::settle); }
-  GuestSupervisor::Guest& supervised(const std::string& resource) {
-    return controller_.guest(resource);
-  }
+  void settle(const ResourceNames& resources);
+  // Stores that request for each of them, and waits until a service has carried it out. `source`:
+  // empty for the guest's own node. False: the outcome has an error.
+  bool request(const ResourceNames& resources, jobs::RequestGoal goal,
+               const std::string& source = {}, const std::string& target = {});
+  // By the last reading that found work for a service.
+  bool stands_in() const { return controller_.stands_in(); }
 
   // As they were read last.
   const CibSnapshot& snapshot() const { return controller_.snapshot(); }
@@ -101,6 +103,7 @@ class ClusterOperation {
   jobs::Drain drain_of(const std::string& node) const;
   GuestStatus status_of(const std::string& resource) const;
   bool is_busy_with(const ResourceNames& resources) const;
+  bool has_request(const ResourceNames& resources) const;
   std::string node_of(const std::string& resource) const;  // empty: it runs nowhere
   ResourceNames guests() const;
 
@@ -117,6 +120,7 @@ class ClusterOperation {
                         const Review& review);
   void tell_progress(const ResourceNames& resources, bool is_slow);
   void pause();
+  bool ask_to_settle(const ResourceNames& resources, std::set<std::string>& asked);
   ResourceOutcome state_of(const std::string& resource) const;
 
   OperationOrder order_;

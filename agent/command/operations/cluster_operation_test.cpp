@@ -88,7 +88,7 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
       if (command == Command::drain) {
-        EXPECT_TRUE(operation.pursue({"web-rs"}, jobs::Wish::let_move));
+        EXPECT_TRUE(operation.follow({}, [&] { return operation.status_of("web-rs").hold == node::Hold::none; }));
       }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),

@@ -25,7 +25,7 @@ std::string unmanaged_problem(const std::string& resource) {
 
 bool is_left_alone(const GuestStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
 
-// Without a service on the guest's node, only this command would destroy it.
+// If no node has a service, only this command would destroy it.
 bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
   return order.is_forced && !order.is_dry_run &&
          operation.submission() == jobs::Submission::queued && operation.outcome.error.empty();
@@ -53,17 +53,25 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
-void probe_again(ClusterOperation& operation, const std::string& resource, const CrmClient& crm) {
-  const auto guest = operation.snapshot().find(resource);
-  if (guest && operation.snapshot().has_followers(*guest)) {
+// Nobody has monitored them, so they may have been stopped or moved. False: see the outcome.
+bool probe_again(ClusterOperation& operation, const ResourceNames& guests) {
+  ResourceNames alone;
+  for (const std::string& resource : guests) {
+    const auto guest = operation.snapshot().find(resource);
+    if (!guest || !is_left_alone(operation.status_of(resource))) continue;
+    if (!operation.snapshot().has_followers(*guest)) {
+      alone.push_back(resource);
+      continue;
+    }
     // No hold replaces an administrator's is-managed=false.
     if (operation.status_of(resource).hold == node::Hold::foreign)
       (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, {resource});
-    if (operation.pursue({resource}, jobs::Wish::probe) &&
-        operation.supervised(resource).trouble.empty())
-      return;
+    // One at a time: a follower that is being probed seems stopped, and would not be held.
+    if (!operation.request({resource}, jobs::RequestGoal::probe) ||
+        !operation.follow({}, [&] { return !operation.is_busy_with({resource}); }))
+      return false;
   }
-  (void)crm.refresh(resource);
+  return alone.empty() || operation.request(alone, jobs::RequestGoal::probe);
 }
 
 std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
@@ -211,10 +219,8 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
     }
   }
   if (!order.is_dry_run) {
+    if (!is_on && !probe_again(operation, guests)) return operation.outcome;
     for (const std::string& resource : guests) {
-      // Nobody has monitored it, so it may have been stopped or moved.
-      const bool was_left_alone = is_left_alone(operation.status_of(resource));
-      if (!is_on && was_left_alone) probe_again(operation, resource, order.crm);
       if (operation.has_job_under_way(resource))
         order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");
     }

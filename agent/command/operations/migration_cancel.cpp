@@ -7,7 +7,6 @@
 #include <fmt/format.h>
 
 #include <chrono>
-#include <future>
 #include <thread>
 
 namespace xvm::agent {
@@ -20,42 +19,37 @@ SwitchEnd called_off(const MoveUnderWay& move, const Claim& moving, const std::s
                             move.node(moving.owner), move.node(moving.other), remark)};
 }
 
-// If this process is killed, `xvm attend` releases the hold.
+// The service does it, so this process may be killed. The claim tells what has come of it.
 SwitchEnd call_off_by_pacemaker(const SwitchOrder& order, const MoveUnderWay& move,
                                 const Claim& moving) {
   const std::string& name = move.name();
+  const std::string source = move.node(moving.owner);
   OperationOrder cancellation{.crm = order.crm, .timeout_s = order.timeout_s};
-  // On a worker. It gives up at the command's deadline, so its answer is waited for.
-  const auto abort_error = std::make_shared<std::promise<std::string>>();
-  std::future<std::string> not_aborted = abort_error->get_future();
-  cancellation.access.abort_migration = [&, abort_error](const Options&, Deadline) {
-    if (order.tell) order.tell("cancelling the migration of " + name);
-    const std::string error = move.abort(moving);
-    const jobs::CallEnd end{.ok = error.empty(),
-                            .has_arrived = error.empty() && !move.too_late(moving).empty()};
-    abort_error->set_value(error);
-    return end;
-  };
+  // If this command has to stand in, it goes by the files that it was given.
+  cancellation.access.abort_migration =
+      [own = order.common](const Options&, const std::string& from, Deadline deadline) {
+        return abort_migration(own, from, deadline);
+      };
   ClusterOperation operation(cancellation);
-  if (!operation.read()) return {.error = "cannot cancel: " + operation.outcome.error};
-  operation.supervised(name).memory.cancelled_target =
-      operation.snapshot().node_called(move.node(moving.other));
-  const bool is_over = operation.pursue({name}, jobs::Wish::cancel);
-  const GuestSupervisor::Guest& guest = operation.supervised(name);
-  const std::string later = "; the service ha-xvm will make " + name + " managed again";
-  const bool has_aborted =
-      guest.memory.review.stage == jobs::ReviewStage::aborting ||
-      not_aborted.wait_for(std::chrono::seconds(0)) == std::future_status::ready;
-  if (!has_aborted)
-    return {.error = "cannot cancel: " + (is_over ? guest.trouble : operation.outcome.error)};
-  if (const std::string error = not_aborted.get(); !error.empty()) return {.error = error + later};
-  if (!is_over) return {.error = operation.outcome.error + later};
-  if (guest.memory.is_too_late) {
-    const std::string late = move.too_late(moving);
-    return {.error = late.empty()
-                         ? "too late: Pacemaker is moving " + name + " again; repeat this command"
-                         : late};
+  if (order.tell) order.tell("cancelling the migration of " + name);
+  if (!operation.request({name}, jobs::RequestGoal::cancel, source, move.node(moving.other))) {
+    return {.error =
+                (operation.has_request({name}) ? "" : "cannot cancel: ") + operation.outcome.error};
   }
+  const std::optional<Claim> now = move.newest_claim();
+  if (!now) return {.error = "cannot read the claims, so cannot tell where " + name + " is"};
+  if (now->epoch == moving.epoch) {
+    return {.error = fmt::format(
+                "cannot cancel: {} could not be held, or its migration not be aborted; journalctl "
+                "-u ha-xvm on {} says why",
+                name, source)};
+  }
+  const bool moves_again = now->moving_from(moving.owner) ||
+                           (operation.status_of(name).is_managed && operation.is_busy_with({name}));
+  if (!now->moving_from(moving.owner) && !now->held_by(moving.owner))
+    return {.error = fmt::format("too late: {} has arrived on {}", name, move.node(moving.other))};
+  if (moves_again)
+    return {.error = "too late: Pacemaker is moving " + name + " again; repeat this command"};
   const std::string remark = fmt::format(
       "Pacemaker would migrate it again, so {0} stays unmanaged until that changes, its node "
       "stops, or you run xvm drain or xvm migrate\n",

@@ -2,7 +2,6 @@
 
 #include "agent/cluster/ocf/other_agents.hpp"
 #include "agent/cluster/placement/free_room.hpp"
-#include "agent/command/operations/guest_operations.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/resource_history.hpp"
 #include "model/jobs/drain.hpp"
@@ -71,26 +70,6 @@ ResourceNames held_among(const ClusterOperation& operation, ResourceNames resour
 bool has_failed_to_leave(const ClusterOperation& operation, const std::string& resource) {
   const auto r = operation.snapshot().find(resource);
   return r && jobs::has_failed_to_leave(operation.snapshot(), *r);
-}
-
-// Those that Pacemaker has failed to migrate. They have no job that could carry the consent.
-void reboot_held_guests(ClusterOperation& operation, const DrainOrder& drain,
-                        const OperationOrder& order) {
-  ResourceNames refused;
-  for (const jobs::Resource r : refused_guests(operation.snapshot()))
-    refused.push_back(operation.snapshot().id_of(r));
-  for (const std::string& resource : held_among(operation, refused)) {
-    // The last reboot took minutes, in which somebody may have cancelled the drain.
-    if (!operation.read()) break;
-    const CibSnapshot& s = operation.snapshot();
-    const auto r = s.find(resource);
-    const std::string home =
-        r ? s.name_of(target_of_reboot(s, *r, s.node_called(drain.node), drain.consent)) : "";
-    if (home.empty()) continue;
-    order.tell(fmt::format("{}: cannot migrate; rebooting it on {}", resource, home));
-    const std::string error = restart_guest(resource, home, order).error;
-    operation.outcome.warnings.push_back(error.empty() ? resource + " was rebooted" : error);
-  }
 }
 
 // After a start by another agent it was. Ours may have found the guest running.
@@ -299,29 +278,28 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   if (!operation.outcome.error.empty()) return operation.outcome;
   if (!waits) warn_of_unprotected(operation, drain);
   if (order.is_dry_run) return operation.outcome;
-  // A drain that is repeated tries again at once.
   ResourceNames leaving;
   for (const LeavingGuest& guest : plan.guests) {
     if (guest.how != Leaving::stays) leaving.push_back(guest.resource);
   }
-  if (const ResourceNames held = held_among(operation, leaving); !held.empty())
-    (void)operation.pursue(held, jobs::Wish::let_move);
-  if (!waits) return operation.outcome;
+  if (!waits) {
+    // If no node has a service, only this command would end their holds.
+    const ResourceNames held = held_among(operation, leaving);
+    const auto is_over = [&] {
+      return !operation.stands_in() || !operation.has_request(held_among(operation, held));
+    };
+    if (!held.empty()) (void)operation.follow({}, is_over);
+    return operation.outcome;
+  }
   const auto is_idle = [&] {
     return !operation.drain_of(node).is_under_way() &&
            !operation.is_busy_with(resources_on(operation.cluster(), node)) &&
            !operation.is_busy_with(guests);
   };
-  if (operation.follow(guests, is_idle)) operation.settle(guests);
-  if (operation.drain_of(node).exists() || !resources_on(operation.cluster(), node).empty()) {
-    // The service may be absent, or in a long pause.
-    const ResourceNames held = held_among(operation, resources_on(operation.cluster(), node));
-    if (operation.outcome.error.empty() && !held.empty() &&
-        operation.pursue(held, jobs::Wish::retry))
-      operation.settle(guests);
-    if (operation.outcome.error.empty()) reboot_held_guests(operation, drain, order);
-    if (operation.outcome.error.empty() && operation.follow(guests, is_idle))
-      operation.settle(guests);
+  // The end of a hold may let the drain go on.
+  while (operation.follow(guests, is_idle)) {
+    operation.settle(guests);
+    if (!operation.outcome.error.empty() || is_idle()) break;
   }
   if (drain.consent.reboot) warn_of_rebooted_dependents(operation, drain, leaving);
   warn_of_unprotected(operation, drain);

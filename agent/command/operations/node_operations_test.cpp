@@ -172,9 +172,8 @@ TEST_F(NodeOperation, NamesTheLaterGuestsOfOneThatItHadToReboot) {
   cluster.add("", R"(<rsc_order id="after" first="web-rs" then="app"/>)");
   refuse_migrations_but_to("none");
   order.consent.reboot = true;
-  order.tell = [&](const std::string& line) {
-    if (line.find("rebooting it") != std::string::npos) cluster.run("cp succeed happen");
-  };
+  cluster.run("mv happen refuse");
+  cluster.command("happen", R"(grep -q xvm-restart cib && cp succeed refuse; exec ./refuse "$@")");
   DrainOrder drain = drain_of_n1(Leaving::moves);
   order.access.obstacle = [](const Options&, const std::string&) { return std::string(); };
   drain.has_booted = [](const std::string&) { return true; };

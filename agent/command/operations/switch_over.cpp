@@ -3,7 +3,6 @@
 #include "agent/cluster/access/migration_outlook.hpp"
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/cluster/survey/survey.hpp"
-#include "agent/command/operations/guest_operations.hpp"
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/command/status/situation_text.hpp"
 #include "agent/guest/control/cluster.hpp"
@@ -238,8 +237,7 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   if (now.size() == 1 && !was_rebooted) {
     return {.error = fmt::format(
                 "{0} keeps running on {1}: its migration to {2} failed: {3}; see xvm explain {0}",
-                name, now.front(), order.target, why),
-            .has_stayed = true};
+                name, now.front(), order.target, why)};
   }
   return {.error = fmt::format("{0} {1}{2}, not on {3}: {4}; see xvm explain {0}", name,
                                was_rebooted ? "was rebooted and " : "", where, order.target, why)};
@@ -278,17 +276,6 @@ SwitchEnd follow_migration(ClusterOperation& operation, const SwitchOrder& order
       resource, operation.status_of(resource).constraint == node::Constraint::foreign);
 }
 
-SwitchEnd reboot_on_target(const SwitchOrder& order, const std::string& failure) {
-  const std::string& name = order.common.resource;
-  if (order.warn) order.warn(failure);
-  const Outcome outcome = restart_guest(name, order.target, operation_for(order));
-  if (!outcome.error.empty()) return {.error = outcome.error};
-  if (outcome.needs_attention || outcome.resources.front().node != order.target) {
-    return {.error = name + " did not boot on " + order.target + "; see xvm status " + name};
-  }
-  return {.exit_code = booted_anew, .output = name + " was rebooted on " + order.target + "\n"};
-}
-
 SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   ClusterOperation operation(operation_for(order));
   if (!submit_move(operation, order, p)) return {.error = operation.outcome.error};
@@ -301,8 +288,6 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
             .output = fmt::format("{} is already on {}\n", order.common.resource, order.target)};
   }
   SwitchEnd end = follow_migration(operation, order, p, reboots);
-  // A job reboots its guest by itself, but a migration of Pacemaker's has none.
-  if (end.has_stayed && order.allows_reboot) end = reboot_on_target(order, end.error);
   if (end.error.empty()) end.planned = operation.outcome.planned;
   return end;
 }

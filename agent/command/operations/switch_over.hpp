@@ -26,7 +26,7 @@ struct SwitchOrder {
   bool allows_reboot = false;
   bool allows_stop = false;
   bool aborts_backup = false;
-  // Hears why the guest is about to be rebooted.
+  // Hears what a command that does not wait for the migration has to wait for first.
   std::function<void(const std::string&)> warn{};
   FindStorageLosses find_storage_losses{};
 };
@@ -37,7 +37,6 @@ struct SwitchEnd {
   std::string output{};  // what it said
   std::string error{};   // one line: it is not there
   std::vector<PlannedAction> planned{};
-  bool has_stayed = false;  // its migration failed, and it runs on where it was
 };
 
 struct Prepared;

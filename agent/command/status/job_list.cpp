@@ -47,6 +47,17 @@ JobList list_jobs(pugi::xml_node configuration) {
                                            drain->second.id)
                             : with_request(listed, mark.request, job.id));
   }
+  for (const auto& [resource, mark] : pacemaker::requests_in(configuration)) {
+    const jobs::GuestRequest& request = mark.request;
+    // One that was submitted with a job only follows it up.
+    const auto is_same = [&, &id = resource](const ListedJob& job) {
+      return job.resource == id && job.id == request.id;
+    };
+    if (std::ranges::any_of(list.jobs, is_same)) continue;
+    list.jobs.push_back(with_request({request.id, resource, std::string(to_text(request.goal)),
+                                      "requested", mark.source, mark.target},
+                                     mark.requester, request.id));
+  }
   std::ranges::stable_sort(list.jobs, {}, &ListedJob::id);
   return list;
 }

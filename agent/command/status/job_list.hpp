@@ -1,4 +1,4 @@
-// `xvm jobs`: the jobs and drains in a configuration, and who has asked for them.
+// `xvm jobs`: the jobs, drains and other requests in a configuration, and who has asked for them.
 #pragma once
 
 #include "agent/pacemaker/client.hpp"

@@ -26,5 +26,18 @@ TEST(JobList, CreditsEachJobToItsOwnRequestOrToItsDrain) {
   EXPECT_THAT(to_text(list), testing::Not(testing::HasSubstr("\x1b")));
 }
 
+TEST(JobList, HasEachOpenRequestOnce) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<configuration><resources>
+    <primitive id="web"><meta_attributes><nvpair name="xvm-job" value="restart queued n1 - id=8"/>
+      <nvpair name="xvm-guest-request" value="settle n1 - id=8"/></meta_attributes></primitive>
+    <primitive id="db"><meta_attributes><nvpair name="xvm-guest-request" value="cancel n1 n2 id=9"/>
+      <nvpair name="xvm-requester" value='{"id":9,"user":"root","node":"n2","at_ms":1,"reason":""}'/>
+    </meta_attributes></primitive></resources></configuration>)"));
+  const JobList list = list_jobs(cib.child("configuration"));
+  EXPECT_EQ(list.jobs.size(), 2U);
+  EXPECT_THAT(to_text(list), testing::ContainsRegex("9 +db +cancel +requested +n1 +n2 .*by root"));
+}
+
 }  // namespace
 }  // namespace xvm::agent

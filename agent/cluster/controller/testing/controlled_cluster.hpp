@@ -1,4 +1,4 @@
-// For tests only: a FileCluster, and the controller of a command that works on its guest web-rs.
+// For tests only: a FileCluster, and the controller of a command that stands in for its services.
 #pragma once
 
 #include "agent/cluster/controller/node_controller.hpp"
@@ -10,11 +10,12 @@ namespace xvm::agent {
 
 class ControlledCluster : public CommandFolder {
  protected:
-  bool fulfils(jobs::Wish wish, std::int64_t timeout_s = 180) {
+  bool fulfils(const std::string& request, std::int64_t timeout_s = 180) {
+    cluster.run("./crm_resource -r web-rs --meta -p xvm-guest-request -v '" + request + "'");
     NodeController controller(setup());
-    jobs::GuestMemory& memory = controller.guest("web-rs").memory;
-    memory.wish = wish;
-    return looks_until(controller, timeout_s, [&] { return memory.wish == jobs::Wish::none; });
+    return looks_until(controller, timeout_s, [&] {
+      return !controller.snapshot().configuration.resources.front().request.exists();
+    });
   }
   // Returns the trouble with which that review of the hold has ended.
   std::string review(node::HoldPurpose purpose, std::int64_t timeout_s = 180) {

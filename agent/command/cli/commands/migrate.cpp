@@ -58,10 +58,6 @@ int migrate_or_cancel(MigrateRequest& request) {
   if (request.is_dry_run || request.does_not_wait)
     return report({.as_json = request.as_json}, submit_migration(order, request.is_dry_run));
   if (!request.as_json) order.tell = show_progress;
-  order.warn = [](const std::string& failure) {
-    end_progress();
-    complain(failure);
-  };
   const OperationRequest operation{.locations = order.common, .as_json = request.as_json};
   SwitchEnd end = request.cancels ? cancel(order) : switch_over(order);
   Outcome outcome = outcome_of(order, request, end);
