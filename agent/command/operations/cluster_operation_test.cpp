@@ -3,6 +3,7 @@
 #include "agent/cluster/node/testing/file_cluster.hpp"
 #include "agent/cluster/ocf/new_hold.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "agent/system/files/testing/real_folder.hpp"
 
@@ -23,6 +24,8 @@ std::string refusal_of_move(const FileCluster& cluster, node::Consent consent) {
 std::string section_of(const std::string& cib, const char* path) {
   pugi::xml_document document;
   EXPECT_TRUE(document.load_string(cib.c_str()));
+  // Requests are no part of a goal.
+  pacemaker::erase_job_marks(pacemaker::configuration_of(document));
   return pacemaker::to_raw_xml(document.select_node(path).node());
 }
 
@@ -88,7 +91,8 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
       if (command == Command::drain) {
-        EXPECT_TRUE(operation.follow({}, [&] { return operation.status_of("web-rs").hold == node::Hold::none; }));
+        EXPECT_TRUE(operation.follow(
+            {}, [&] { return operation.status_of("web-rs").hold == node::Hold::none; }));
       }
       EXPECT_EQ(section_of(operation.snapshot().schedule_of(operation.plan().goal).cib,
                            "//configuration"),

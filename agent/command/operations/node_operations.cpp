@@ -301,10 +301,10 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.settle(guests);
     if (!operation.outcome.error.empty() || is_idle()) break;
   }
-  if (drain.consent.reboot) warn_of_rebooted_dependents(operation, drain, leaving);
   warn_of_unprotected(operation, drain);
   warn_of_storage_loss(operation, drain);
   report_drain(operation, drain, plan, guests);
+  if (drain.consent.reboot) warn_of_rebooted_dependents(operation, drain, leaving);
   return operation.outcome;
 }
 

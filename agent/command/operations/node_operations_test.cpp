@@ -40,7 +40,7 @@ printf '%s ' "$to" >>refused
 sed -i '/id="home"/{s/"n2"/"n5"/;s/"n3"/"n2"/;s/"n4"/"n3"/;s/"n5"/"n4"/}' cib
 # As take_hold() does for a guest with dependencies.
 ! grep -q rsc_order cib || sed -i '/cli-prefer.*+1000000/d' cib
-CIB_file=cib /usr/sbin/cibadmin --replace -o resources --xml-file held)");
+CIB_file=cib /usr/sbin/cibadmin --modify -o resources --xml-file held)");
   }
 };
 
