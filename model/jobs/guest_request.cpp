@@ -19,6 +19,9 @@ using node::HoldPurpose;
 // out of time is begun anew. But an adoption or a sweep must get its turn too.
 constexpr std::uint8_t most_reviews = 3;
 
+// As long as a command waits by default.
+constexpr std::int64_t longest_idle_s = 1'800;
+
 Node first_to_serve(const GuestLook& g) {
   const auto can_serve = [&](Node n) {
     return (n == g.look.host.self || g.s.has_service(n)) && !g.s.nodes[n].is_stopping;
@@ -63,6 +66,18 @@ bool is_to_leave(const GuestLook& g) {
   const GuestRequest& request = g.settings.request;
   return request.goal == RequestGoal::evacuate && has(g.state.nodes, request.source) &&
          !g.s.is_open(request.source);
+}
+
+// Pacemaker may never begin what it plans, as behind an unmanaged guest. A consent must not take
+// effect days later, when nobody expects it.
+bool has_expired(GuestLook& g) {
+  RequestProgress& progress = g.memory.progress;
+  if (!progress.is_served || has_pending_action(g.s) || is_under_way(g.s, g.r)) {
+    progress.idle_since_s = 0;
+    return false;
+  }
+  if (progress.idle_since_s == 0) progress.idle_since_s = g.now_s;
+  return g.look.is_due(progress.idle_since_s + longest_idle_s);
 }
 
 // By what this look has decided so far.
@@ -198,7 +213,7 @@ void end_requests(Look& look) {
     if (!request.exists()) continue;
     GuestLook g(look, r);
     if (g.memory.progress.stage == RequestStage::done || look.host.ended.has_request(s, r) ||
-        g.state.kind == ResourceKind::foreign_guest) {
+        g.state.kind == ResourceKind::foreign_guest || has_expired(g)) {
       over.push_back(r);
     } else if (takes_request(s) && is_settled(g)) {
       settled.push_back(r);

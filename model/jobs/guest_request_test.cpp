@@ -179,6 +179,15 @@ TEST_F(StoredRequest, RebootsNoGuestThatWasHeldOnItsArrivalAndHasComeBack) {
   EXPECT_EQ(settings(), ResourceSettings{});
 }
 
+TEST_F(StoredRequest, ExpiresIfPacemakerNeverBeginsWhatItPlans) {
+  ask(RequestGoal::migrate);
+  guest().has_action = guest().is_pending = true;
+  const auto ends = [](const Decision& d) { return !d.next.resources.front().request.exists(); };
+  EXPECT_THAT(times_when(ends, 10'000), IsEmpty());
+  guest().is_pending = false;
+  EXPECT_THAT(times_when(ends, 1'800), ElementsAre(1'800));
+}
+
 TEST_F(StoredRequest, LosesItsConsentToALaterCommand) {
   let_pacemaker_move_it();
   commit(plan_change(s, {Command::migrate, {0}, 2, {.reboot = true}}).next);

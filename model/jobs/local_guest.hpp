@@ -101,6 +101,7 @@ struct RequestProgress {
   std::uint8_t reviews = 0;
   std::uint64_t checked_in = 0;    // the circumstances in which a check has left the hold
   std::int64_t waits_since_s = 0;  // for another node's service
+  std::int64_t idle_since_s = 0;   // no action has run, and no job of the guest
   friend constexpr bool operator==(const RequestProgress&, const RequestProgress&) = default;
 };
 

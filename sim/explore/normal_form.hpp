@@ -297,7 +297,7 @@ inline void forget_times(GuestInProcess& guest, bool leaves) {
             .yield_s = 1,
             .start = {.next_s = 1},
             .sweep_s = m.sweep_s == 0 ? 0 : 2 * end_of_review_s};
-  memory.progress.waits_since_s = 0;
+  memory.progress.waits_since_s = memory.progress.idle_since_s = 0;
   const jobs::CallEnd& ended = guest.ended;
   const bool may_repeat =
       ended.call != jobs::Call::none && !(ended.call == jobs::Call::refresh && ended.ok);
