@@ -116,7 +116,11 @@ Decision decide(const Snapshot& s, Host& host) {
     const bool stays =
         (planted(Flaw::constraint_left_behind) && is_ours(before.constraint)) ||
         (planted(Flaw::restart_left_stopped) && before.role == TargetRole::restarting);
-    if (stays && !before.job.exists()) decision.next.resources[r] = before;
+    if (!stays || before.job.exists()) continue;
+    ResourceSettings& decided = decision.next.resources[r];
+    const GuestRequest request = decided.request;
+    decided = before;
+    decided.request = request;
   }
   return decision;
 }

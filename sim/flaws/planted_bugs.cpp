@@ -405,7 +405,7 @@ constexpr std::array bugs{
         {.seeds = {.trips = "L1-needless-veto"}}),
     bug(F::watch_waits_for_pacemaker, "R18",
         "saves no change of a migrated guest until Pacemaker has been told",
-        {.seeds = {.trips = s10, .setup = Setup::jobs, .size = {.nodes = 3, .domains = 2}},
+        {.seeds = {.trips = s10, .setup = Setup::jobs, .size = {.nodes = 2, .domains = 2}},
          .scenario = {s10, "disks/a-pivot-before-pacemaker-knows-is-saved.scn"}}),
     // --- the node controller ---------------------------------------------------------------------
     bug(F::stop_never_refused, "R23", "reboots a healthy guest whose monitor was killed",
