@@ -40,7 +40,7 @@ printf '%s ' "$to" >>refused
 sed -i '/id="home"/{s/"n2"/"n5"/;s/"n3"/"n2"/;s/"n4"/"n3"/;s/"n5"/"n4"/}' cib
 # As take_hold() does for a guest with dependencies.
 ! grep -q rsc_order cib || sed -i '/cli-prefer.*+1000000/d' cib
-CIB_file=cib /usr/sbin/cibadmin --replace -o resources --xml-file held)");
+CIB_file=cib /usr/sbin/cibadmin --modify -o resources --xml-file held)");
   }
 };
 
@@ -172,9 +172,8 @@ TEST_F(NodeOperation, NamesTheLaterGuestsOfOneThatItHadToReboot) {
   cluster.add("", R"(<rsc_order id="after" first="web-rs" then="app"/>)");
   refuse_migrations_but_to("none");
   order.consent.reboot = true;
-  order.tell = [&](const std::string& line) {
-    if (line.find("rebooting it") != std::string::npos) cluster.run("cp succeed happen");
-  };
+  cluster.run("mv happen refuse");
+  cluster.command("happen", R"(grep -q xvm-restart cib && cp succeed refuse; exec ./refuse "$@")");
   DrainOrder drain = drain_of_n1(Leaving::moves);
   order.access.obstacle = [](const Options&, const std::string&) { return std::string(); };
   drain.has_booted = [](const std::string&) { return true; };
