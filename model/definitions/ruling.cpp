@@ -535,4 +535,10 @@ ExportOutcome outcome_of(const Census& c, Method method, const Delivery& d) {
   return method == Method::stop ? ExportOutcome::failed : ExportOutcome::local_only;
 }
 
+Reason veto_after_storing(const Census& c, ExportOutcome outcome) {
+  const bool stays_clean = c.occasion == Occasion::boot && c.has_directory &&
+                           is_clean(c.directory.version) && outcome != ExportOutcome::intact;
+  return stays_clean ? Reason::admin_unwritable : Reason::none;
+}
+
 }  // namespace xvm::definitions

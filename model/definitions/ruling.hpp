@@ -140,4 +140,8 @@ struct Delivery {
 };
 ExportOutcome outcome_of(const Census& census, Method method, const Delivery& delivery);
 
+// Of a boot whose version was stored with that outcome. A directory that missed it would go on
+// telling of a clean end, after which nobody inspects the storage for the changes of this run.
+Reason veto_after_storing(const Census& census, ExportOutcome outcome);
+
 }  // namespace xvm::definitions

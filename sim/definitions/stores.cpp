@@ -187,7 +187,8 @@ Exported export_version(const Scene& s, Method method, NodeId n) {
     return {n, ExportOutcome::intact, true};
   }
   note_decision(s);
-  return {n, outcome_of(c, method, store(s, c, r))};
+  const ExportOutcome outcome = outcome_of(c, method, store(s, c, r));
+  return {n, outcome, veto_after_storing(c, outcome) != Reason::none};
 }
 
 ExportOutcome quarantine_version(const Scene& s, Method method, NodeId n) {
@@ -209,13 +210,14 @@ Defined define_version(const Scene& s, Method method, NodeId n, CallOutcome will
   if (will_end != CallOutcome::ok) return {n, will_end};
   report_edit(s, n, r);
   if (xml != s.on(n).defined) note_removal(s, n);
+  Reason veto = Reason::none;
   if (c.occasion == Occasion::boot) {
     note_decision(s);
-    store(s, c, r);
+    veto = veto_after_storing(c, outcome_of(c, method, store(s, c, r)));
   }
   s.on(n).defined = xml;
   s.on(n).sent = {};
-  return {n, CallOutcome::ok};
+  return {n, veto == Reason::none ? CallOutcome::ok : CallOutcome::refused, veto};
 }
 
 bool save_before_undefine(const Scene& s, NodeId n) {

@@ -225,7 +225,9 @@ Defined define_current(const At<W>& at, Method method, NodeId n, Deeds& deeds) {
   const auto will_end = fakes::apply(node_state(at.w, at.d(), n), {fakes::Ask::define}).outcome;
   const Defined e =
       define_version(scene_at(at.w, at.domain, at.node, n), method, n, will_end, deeds.booted);
-  if (e.outcome != CallOutcome::refused) ask_node(at.w, at.d(), n, fakes::Ask::define);
+  // That veto follows the define.
+  if (e.outcome != CallOutcome::refused || e.veto == Reason::admin_unwritable)
+    ask_node(at.w, at.d(), n, fakes::Ask::define);
   return e;
 }
 

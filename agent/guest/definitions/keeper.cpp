@@ -249,7 +249,9 @@ Saved export_definition(const DefinitionPlaces& p, Method method, NodeId node) {
     return {.outcome = ExportOutcome::intact, .not_for_boot = true};
   }
   if (const FileStatus kept = k.set_aside(r); !kept) return {.trouble = kept.text};
-  return k.store(r, method);
+  Saved saved = k.store(r, method);
+  saved.not_for_boot = veto_after_storing(k.taken().census, saved.outcome) != Reason::none;
+  return saved;
 }
 
 Saved quarantine_definition(const DefinitionPlaces& p, Method method, NodeId node) {
@@ -288,7 +290,12 @@ DefineEnd define_current(const DefinitionPlaces& p, Method method, NodeId node) 
   if (const FileStatus kept = k.set_aside(r); !kept) return refuse(kept.text);
   Called end = p.at(node)->define(
       p.key, r.persists_as_found ? k.look().definition : definition_of(k.taken(), r));
-  if (end.outcome == CallOutcome::ok && k.is_boot()) end.detail = k.store(r, method).trouble;
+  if (end.outcome == CallOutcome::ok && k.is_boot()) {
+    const Saved saved = k.store(r, method);
+    const Reason veto = veto_after_storing(k.taken().census, saved.outcome);
+    if (veto != Reason::none) return refuse("cannot record this boot: " + saved.trouble, veto);
+    end.detail = saved.trouble;
+  }
   return {std::move(end), Reason::none, std::move(lack.warning)};
 }
 
