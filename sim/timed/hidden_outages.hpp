@@ -46,6 +46,8 @@ class HiddenOutages {
             outage.is_hidden = outage.since_us != 0 && succeeds(deeds.end);
             outage.stays_hidden = is_repeated_alike(w, d, n);
           }
+          // Pacemaker takes a monitor that was killed for failed.
+          if (w.domains[d].places[index(n)].runs[1].killed) outage.is_hidden = false;
           if (outage.is_hidden && (has_monitored || outage.stays_hidden) &&
               !outage.judge(now_us, excused))
             return d;
