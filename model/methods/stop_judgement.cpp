@@ -54,14 +54,16 @@ bool is_switched_alive(const StopView& v, StopIntent intent) {
 }
 
 // The claims say that the guest has ended, so a paused copy may be stale. It can neither migrate
-// nor be adopted: whoever resumed it later could write old data to the disks. This node's own
-// memory of a newer claim counts for it, since a person may have paused the guest.
+// nor be adopted: whoever resumed it later could write old data to the disks. One that has run
+// here is none that a migration has left, and is held until a person resumes or ends it. This
+// node's own memory of a newer claim shows that too.
 bool is_disowned(const StopView& v) {
   const bool has_ended =
       v.claim.state == ClaimState::released || v.claim.state == ClaimState::condemned;
   const bool was_ours =
       is_behind(v.claim, v.setting) && v.setting.last_seen.held_by(v.setting.self);
-  return v.here == Seen::paused && v.admin_readable && has_ended && !was_ours && !v.migration_spent;
+  const bool may_be_left = v.here == Seen::paused && !v.has_run_here && !was_ours;
+  return may_be_left && v.admin_readable && has_ended && !v.migration_spent;
 }
 
 StopVerdict judge_hand_over(const StopView& v) {

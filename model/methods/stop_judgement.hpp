@@ -68,7 +68,16 @@ struct StopView {
   bool suspended = false;       // paused by a person, not by a fault
   bool waits_for_disk = false;  // paused by an I/O error
   bool may_refuse = false;      // by its setting, and it has tries left
+  bool has_run_here = false;    // see has_run_before_pause()
 };
+
+// A copy that has arrived and never run is persistent. libvirt calls it "paused by the user", like
+// a guest that a person has suspended.
+constexpr bool has_run_before_pause(const Observation& o) {
+  const bool is_by_guest = o.pause == PauseReason::io_error || o.pause == PauseReason::watchdog;
+  return o.activity == Activity::paused &&
+         (!o.defined || is_by_guest || o.pause == PauseReason::saving);
+}
 
 inline constexpr std::uint8_t most_refusals = 2;
 

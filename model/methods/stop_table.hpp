@@ -65,7 +65,8 @@ struct StopTable : TableOf<StopTable> {
             .elsewhere = elsewhere_of(c),
             .suspended = is_paused_by_user(seen),
             .waits_for_disk = c.setting.migrates_on_io_error && is_paused_by_io_error(seen),
-            .may_refuse = c.setting.may_refuse && c.refusals < most_refusals};
+            .may_refuse = c.setting.may_refuse && c.refusals < most_refusals,
+            .has_run_here = has_run_before_pause(seen)};
   }
   static void decide(Context& c, const Observation& seen) {
     const StopView view = view_of(c, seen);
