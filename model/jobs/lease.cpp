@@ -45,6 +45,12 @@ bool needs_target_report(const MonitorView& v) {
   return (has_arrived || node::has_ended(v.here)) && v.lease.report_age_s >= target_report_s;
 }
 
+bool monitor_looks_again(const LeaseRecord& then, const LeaseRecord& now) {
+  return now.in_force() == Lease::none || now.kind != then.kind ||
+         now.is_working != then.is_working ||
+         (now.kind == Lease::migration && now.report_age_s >= target_report_s);
+}
+
 // A silent target fails no monitor: Pacemaker would restart whatever is ordered after the guest,
 // and could not start that anywhere. The controller hurries its job instead.
 Finish report_of(const MonitorView& v, const Finish& found) {

@@ -74,11 +74,7 @@ bool needs_target_report(const MonitorView& v);
 
 // Whether a monitor that vouched under the lease `then` has cause to look again. The guest is not
 // here, so no event of this node's hypervisor tells anything of it.
-constexpr bool monitor_looks_again(const LeaseRecord& then, const LeaseRecord& now) {
-  return now.in_force() == Lease::none || now.kind != then.kind ||
-         now.is_working != then.is_working ||
-         (now.kind == Lease::migration && now.report_age_s >= target_report_s);
-}
+bool monitor_looks_again(const LeaseRecord& then, const LeaseRecord& now);
 
 // What a monitor reports. Until Pacemaker is told, the guest is running on the source alone.
 Finish report_of(const MonitorView& v, const Finish& found);

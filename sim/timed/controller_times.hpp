@@ -39,6 +39,19 @@ std::int64_t look_due_us(const W& w, NodeId n, Latency& latency, std::int64_t no
   return loop.wake_s == 0 ? news_us : std::min(news_us, timer_us + 600 * ms);
 }
 
+template <PacemakerWorld W>
+std::int64_t wake_due_us(const W& w, const Choice& c, Latency& latency, std::int64_t now_us) {
+  const auto wake = static_cast<Wake>(c.detail);
+  const std::int64_t interval_ms =
+      std::int64_t{w.pacemaker.resources[c.domain].config.monitor_interval_s} * 1'000;
+  if (wake == Wake::regular_look)
+    return now_us + latency.between(ms, settings::look_every_ms(interval_ms) * ms);
+  const std::int64_t old_s =
+      w.controls[c.domain].nodes[index(c.node)].job.reported_s + jobs::target_report_s;
+  return std::max(now_us, wake == Wake::old_report ? old_s * second : 0) +
+         latency.between(ms, second);
+}
+
 template <RgmWorld W>
 std::int64_t controller_due_us(const W&, const Choice&, Latency&, std::int64_t) {
   std::abort();  // it has none
@@ -57,12 +70,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
       return std::max(now_us, w.controls[c.domain].command.deadline_s * second);
     // Sooner than in production, or the killed service would always be back first.
     case Kind::heartbeat_missed: return now_us + latency.between(second, 20 * second);
-    case Kind::monitor_wakes: {
-      const std::int64_t interval_ms =
-          std::int64_t{w.pacemaker.resources[c.domain].config.monitor_interval_s} * 1'000;
-      const std::int64_t most_ms = c.detail != 0 ? settings::look_every_ms(interval_ms) : 1'000;
-      return now_us + latency.between(ms, most_ms * ms);
-    }
+    case Kind::monitor_wakes: return wake_due_us(w, c, latency, now_us);
     case Kind::lease_expires: return now_us + jobs::lease_s * second;
     case Kind::copies_end: return now_us + node::HostShutdown{}.copy_s() * second;
     case Kind::leave_ends:

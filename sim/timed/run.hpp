@@ -210,6 +210,7 @@ class Course {
         world_(form<W>(options.formation, scratch_)),
         judge_(world_),
         rest_(world_) {
+    world_.has_clock = true;
     for (std::size_t f = 0; f < fault_kinds; ++f) draw_fault(f);
     refresh_all();
   }

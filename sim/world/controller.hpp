@@ -51,8 +51,8 @@ void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
   if (!cell.monitored || cell.running != pacemaker::Op::none || !in_touch(w, n)) return;
   const unsigned news =
       appearance_of(w, domain, n) ^ w.controls[domain].nodes[index(n)].monitored_as;
-  if (has_news_of_target(w, domain, n)) return push(Kind::monitor_wakes, n, 0u, 0u);
-  if (news != 0) push(Kind::monitor_wakes, n, 0u, (news & 0xffu) == 0 ? 1u : 0u);
+  if (const auto wake = wake_of_monitor(w, domain, n, news != 0, (news & 0xffU) != 0))
+    push(Kind::monitor_wakes, n, 0U, static_cast<unsigned>(*wake));
 }
 
 // --- what can happen -----------------------------------------------------------------------------

@@ -7,6 +7,7 @@
 #include "sim/world/nodes.hpp"
 
 #include <algorithm>
+#include <optional>
 
 namespace xvm::sim {
 
@@ -85,7 +86,6 @@ jobs::TargetReport ask_target(const W& w, unsigned domain, NodeId n) {
       seen_from(w, domain, n, w.controls[domain].nodes[index(n)].job.target));
 }
 
-// A monitor under a lease waits for no event. Here it is repeated when it would learn something.
 template <PacemakerWorld W>
 bool has_news_of_target(const W& w, unsigned domain, NodeId n) {
   const JobOnNode& local = w.controls[domain].nodes[index(n)].job;
@@ -93,6 +93,35 @@ bool has_news_of_target(const W& w, unsigned domain, NodeId n) {
   jobs::MonitorView view = monitor_view(w, domain, n, seen_from(w, domain, n, n));
   view.lease.report_age_s = jobs::target_report_s;
   return needs_target_report(view) && ask_target(w, domain, n) != local.report;
+}
+
+template <PacemakerWorld W>
+Vouching vouching_on(const W& w, unsigned domain, NodeId n) {
+  return {w.controls[domain].nodes[index(n)].job.lease, works_on_job(w, domain, n),
+          copy_known_to(w, domain, n)};
+}
+
+enum class Wake : std::uint8_t { at_once, regular_look, old_report };
+
+// When a waiting monitor looks next: the counterpart of agent/guest/control/waiting_probe.cpp.
+// Under a lease it hears no events. Nothing: that look would see the same as the last one.
+template <PacemakerWorld W>
+std::optional<Wake> wake_of_monitor(const W& w, unsigned domain, NodeId n, bool has_news,
+                                    bool has_event) {
+  const Vouching& then = w.controls[domain].nodes[index(n)].job.vouching;
+  const bool is_target_new = has_news_of_target(w, domain, n);
+  if (then.lease == jobs::Lease::none) {
+    if (has_event || is_target_new) return Wake::at_once;
+    return has_news ? std::optional(Wake::regular_look) : std::nullopt;
+  }
+  if (!has_news && !is_target_new && then == vouching_on(w, domain, n)) return std::nullopt;
+  const auto looks_at_age = [&](std::int64_t report_age_s) {
+    jobs::LeaseRecord now = lease_on(w, domain, n);
+    now.report_age_s = report_age_s;
+    return monitor_looks_again({.kind = then.lease, .is_working = then.is_working}, now);
+  };
+  if (looks_at_age(0)) return Wake::at_once;
+  return looks_at_age(jobs::target_report_s) ? Wake::old_report : Wake::regular_look;
 }
 
 template <RgmWorld W>
@@ -110,7 +139,10 @@ Finish reported_by_monitor(W& w, unsigned domain, NodeId n, const Finish& found)
     view.lease.target = local.report = ask_target(w, domain, n);
     local.reported_s = w.now_s;
   }
-  return jobs::report_of(view, found);
+  const Finish report = jobs::report_of(view, found);
+  const bool vouches = w.has_clock && report.reason == Reason::method_running;
+  local.vouching = vouches ? vouching_on(w, domain, n) : Vouching{};
+  return report;
 }
 
 template <PacemakerWorld W>

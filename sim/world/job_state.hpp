@@ -10,6 +10,14 @@ namespace xvm::sim {
 // Who has copied the guest to the target of a job.
 enum class Arrival : std::uint8_t { none, by_job, by_pacemaker };
 
+// What a monitor went by that succeeded only under a lease.
+struct Vouching {
+  jobs::Lease lease = jobs::Lease::none;  // none: the last monitor did not
+  bool is_working = false;
+  jobs::Copy copy = jobs::Copy::at_source;
+  friend constexpr bool operator==(const Vouching&, const Vouching&) = default;
+};
+
 // Of one guest on one node.
 struct JobOnNode {
   jobs::JobMemory memory{};
@@ -24,6 +32,7 @@ struct JobOnNode {
   bool may_abort_backup = false;
   jobs::TargetReport report = jobs::TargetReport::running;
   std::uint32_t reported_s = 0;  // 0: long ago
+  Vouching vouching{};
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;

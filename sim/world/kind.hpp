@@ -91,7 +91,7 @@ enum class Kind : std::uint8_t {
   service_look,   // at all guests, listed with the first; detail: News
   call_step,      // slot: Process; detail: its jobs::Call
   call_timeout,   // the same
-  monitor_wakes,  // detail: 1 if no event tells of the change
+  monitor_wakes,  // detail: Wake
   xvm_migrate,    // fault: to node
   xvm_cancel,     // fault
   xvm_restart,    // fault: on node, or where it is

@@ -419,6 +419,7 @@ struct WorldOf : EngineOf<Nodes, Domains> {
   NodeSet unfenceable = {};          // cannot be proven dead
   Admin admin = Admin::served;
   bool has_versions = false;  // Formation::has_versions
+  bool has_clock = false;     // a seeded run or a scenario (sim/timed), and no search
   std::uint16_t last_command = 0;
   std::array<std::uint8_t, fault_count> faults_left{};  // by Fault
   std::array<DomainOf<OfEngine>, Domains> domains{};
