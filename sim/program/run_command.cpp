@@ -48,6 +48,8 @@ void Totals::add(const RunResult& r) {
   add_to(boots, r.boots);
   add_to(reboots, r.reboots);
   add_to(hidden_outages, r.hidden_outages);
+  add_to(hidden_hangs, r.hidden_hangs);
+  add_to(unasked, r.unasked);
   add_to(lapses, r.lapses);
   add_to(hold_harms, r.hold_harms);
   add_to(ended, r.ended);
@@ -72,6 +74,8 @@ std::string text_of(const Totals& t) {
   text += counts_text<BootFinding>("boots, current or with their excuse (S10)", t.boots);
   text += counts_text<RebootCause>("guests stopped while healthy, by cause (S11)", t.reboots);
   text += counts_text<OutageExcuse>("outages that a monitor hid, by cause (L5)", t.hidden_outages);
+  text += counts_text<HangExcuse>("hangs that a monitor hid, by cause (L6)", t.hidden_hangs);
+  text += counts_text<ShutdownExcuse>("guests killed with their host, by cause (S16)", t.unasked);
   text += counts_text<LapseExcuse>("guests left held or unwatched, by cause (L2)", t.lapses);
   text += counts_text<HoldExcuse>("lost dependencies and loops, by cause (S13, L3)", t.hold_harms);
   text += counts_text<NoRecovery>("executed nowhere when left alone, because", t.left_alone);

@@ -60,6 +60,8 @@ struct Totals {
   std::array<std::uint64_t, enum_count<RebootCause>> reboots{};
   RecoveryWaits recovery_waits{};
   std::array<std::uint64_t, enum_count<OutageExcuse>> hidden_outages{};
+  std::array<std::uint64_t, enum_count<HangExcuse>> hidden_hangs{};
+  std::array<std::uint64_t, enum_count<ShutdownExcuse>> unasked{};
   std::array<std::uint64_t, enum_count<LapseExcuse>> lapses{};
   std::array<std::uint64_t, enum_count<HoldExcuse>> hold_harms{};
   std::uint64_t killed_refusals = 0;

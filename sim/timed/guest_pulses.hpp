@@ -14,9 +14,19 @@
 
 namespace xvm::sim {
 
+// Why the monitor does not fail for a guest that stays hung (L6).
+enum class HangExcuse : std::uint8_t {
+  never_answered,  // its agent, since the guest started on this node or arrived: it may have none
+  libvirt_silent,
+  storage_hangs,  // a guest that waits for its disk looks the same
+};
+using HangExcuses = std::array<std::uint32_t, enum_count<HangExcuse>>;
+
 template <class W>
 class GuestPulses {
  public:
+  explicit GuestPulses(HangExcuses& excused) : excused_(excused) {}
+
   void follow(const W& w, unsigned domain, std::int64_t now_us) {
     for (unsigned n = 0; n < w.node_count; ++n) {
       LockUp& lock_up = pulses_[domain][n].lock_up;
@@ -39,8 +49,12 @@ class GuestPulses {
     Notes& notes = at.place().notes;
     notes.is_lifeless = false;
     if (at.place().hindrance == Reason::storage_unavailable ||
-        !at.w.hosts[index(at.node)].answers())
+        !at.w.hosts[index(at.node)].answers()) {
+      const bool answers = at.w.hosts[index(at.node)].answers();
+      if (is_hung(at, now_us))
+        excuse(at, answers ? HangExcuse::storage_hangs : HangExcuse::libvirt_silent);
       return Timing::kept;
+    }
     Pulse& pulse = pulse_of(at);
     const std::int64_t worked_us = pulse.lock_up.since_us == 0 ? now_us : pulse.lock_up.since_us;
     const node::Heartbeat beat{reply_of(at.place().cell), static_cast<std::uint64_t>(worked_us)};
@@ -63,6 +77,7 @@ class GuestPulses {
     std::int64_t since_us = 0;  // 0: there is none
     unsigned looks = 0;         // that have met it, in a row
     std::int64_t second_look_us = 0;
+    bool is_excused = false;
   };
   struct Pulse {
     node::HeartbeatNote stored{};
@@ -71,6 +86,11 @@ class GuestPulses {
   };
 
   Pulse& pulse_of(const At<W>& at) { return pulses_[at.domain][index(at.node)]; }
+
+  void excuse(const At<W>& at, HangExcuse why) {
+    if (!std::exchange(pulse_of(at).lock_up.is_excused, true))
+      ++excused_[static_cast<std::size_t>(why)];
+  }
 
   static records::Stamp stamp_at(std::int64_t now_us) {
     return {.at_ms = static_cast<std::uint64_t>(now_us / ms)};
@@ -82,8 +102,7 @@ class GuestPulses {
                                                  : node::AgentReply::silent;
   }
 
-  // Two looks are needed to see that a guest does nothing. One whose agent has never answered on
-  // this node may have none.
+  // Two looks are needed to see that a guest does nothing.
   Timing judge(const At<W>& at, node::AgentReply reply, std::int64_t now_us) {
     constexpr unsigned most_looks = 5;
     Pulse& pulse = pulse_of(at);
@@ -97,9 +116,12 @@ class GuestPulses {
     const bool is_overdue =
         lock_up.looks >= most_looks &&
         now_us - lock_up.second_look_us > at.d().policy.heartbeat_s * second + ms;
-    return is_overdue && pulse.answered_in == notes.starts ? Timing::hidden_hang : Timing::kept;
+    if (is_overdue && pulse.answered_in == notes.starts) return Timing::hidden_hang;
+    if (is_overdue) excuse(at, HangExcuse::never_answered);
+    return Timing::kept;
   }
 
+  HangExcuses& excused_;
   std::array<std::array<Pulse, W::node_capacity>, W::domain_capacity> pulses_{};
 };
 

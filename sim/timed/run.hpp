@@ -171,6 +171,8 @@ struct RunResult {
   std::array<std::uint32_t, enum_count<RebootCause>> reboots{};  // of healthy guests (S11)
   RecoveryWaits recovery_waits{};
   OutageExcuses hidden_outages{};
+  HangExcuses hidden_hangs{};
+  std::array<std::uint32_t, enum_count<ShutdownExcuse>> unasked{};  // S16
   std::array<std::uint32_t, enum_count<LapseExcuse>> lapses{};     // when left alone (L2)
   std::array<std::uint32_t, enum_count<HoldExcuse>> hold_harms{};  // S13 and L3
   std::uint32_t killed_refusals = 0;                               // between their writes
@@ -303,10 +305,10 @@ class Course {
   RestJudge<W> rest_;
   RecoveryClock<W> waits_{};
   HiddenOutages<W> outages_{};
-  GuestPulses<W> pulses_{};
   StorageOutages<W> storage_{};
   std::array<WatchedCopy, W::domain_capacity> copies_{};
   RunResult result_{};
+  GuestPulses<W> pulses_{result_.hidden_hangs};
   std::int64_t now_us_ = 0;
   std::int64_t repaired_us_ = 0;  // the last time
   std::array<LostMigrationClaim, W::domain_capacity> lost_claims_{};

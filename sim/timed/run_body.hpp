@@ -296,6 +296,8 @@ void Course<W>::note_end() {
   for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
   for (std::size_t i = 0; i < result_.reboots.size(); ++i)
     result_.reboots[i] += deeds.harm.reboots[i];
+  for (std::size_t i = 0; i < result_.unasked.size(); ++i)
+    result_.unasked[i] += deeds.harm.unasked[i];
   if (deeds.harm.excuse != HoldExcuse::none)
     ++result_.hold_harms[static_cast<std::size_t>(deeds.harm.excuse)];
   waits_.note(world_, now_us_, result_.recovery_waits);

@@ -154,9 +154,16 @@ enum class HoldExcuse : std::uint8_t {
   second_copy,  // that a person has started, or that libvirt cannot end
 };
 
-// S11 to S14, and L3.
+// Why a guest was not asked to shut down before its host lost power (S16).
+enum class ShutdownExcuse : std::uint8_t {
+  request_hindered,  // by a fault, or a person has just started the guest
+  guest_deaf,        // it obeys no request, or was still booting at the last one
+};
+
+// S11 to S14, S16 and L3.
 struct GuestHarm {
   std::array<std::uint8_t, enum_count<RebootCause>> reboots{};  // of healthy guests
+  std::array<std::uint8_t, enum_count<ShutdownExcuse>> unasked{};
   Broken broken{};
   HoldExcuse excuse = HoldExcuse::none;
   std::uint8_t domain = 0;

@@ -235,13 +235,15 @@ struct HostLook {
 
   // --- S16 ---
 
+  bool hears(unsigned d) const { return fakes::hears_shutdown(at(d).place().cell.guest); }
+  bool is_unasked(unsigned d) const {
+    return is_healthy_on(at(d).d(), self) && at(d).place().cell.guest.asked == fakes::Asked::no;
+  }
+
   void note_unasked() const {
     std::uint64_t unasked = 0;
     for (unsigned d = 0; d < w.domain_count; ++d) {
-      const fakes::Guest& guest = at(d).place().cell.guest;
-      if (is_healthy_on(at(d).d(), self) && fakes::hears_shutdown(guest) &&
-          guest.asked == fakes::Asked::no)
-        unasked |= guest_bit(d);
+      if (is_unasked(d) && hears(d)) unasked |= guest_bit(d);
     }
     host().long_unasked = std::exchange(host().unasked, unasked) & unasked;
   }
@@ -249,9 +251,16 @@ struct HostLook {
   // `calm_s`: from then on, there was time to ask every guest.
   bool lose_power(std::uint32_t calm_s) const {
     note_unasked();
-    for (unsigned d = 0; d < w.domain_count && host().disturbed_s < calm_s; ++d) {
-      if ((host().long_unasked & guest_bit(d)) != 0)
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      if (!is_unasked(d)) continue;
+      const bool has_waited = (host().long_unasked & guest_bit(d)) != 0;
+      if (has_waited && host().disturbed_s < calm_s) {
         note_harm(s.deeds, d, {Violation::killed_with_host, self});
+      } else {
+        using enum ShutdownExcuse;
+        const bool is_hindered = hears(d) && host().disturbed_s >= calm_s;
+        ++s.deeds.harm.unasked[told(is_hindered ? request_hindered : guest_deaf)];
+      }
     }
     return false;
   }
