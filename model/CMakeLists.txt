@@ -64,6 +64,7 @@ xvm_room(model
     node/left_behind.cpp
     node/local_history.cpp
     node/permission.cpp
+    node/stop_refusal.cpp
     $<TARGET_OBJECTS:xvm_tables>
   LINKS xvm_msm)
 

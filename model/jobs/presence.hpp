@@ -19,6 +19,12 @@ inline constexpr std::int64_t publish_every_s = 8;
 // The heartbeat of a service that was stopped.
 inline constexpr std::string_view stopped_service = "off";
 
+// Whether its source has work under way. A job that only keeps its guest in place needs no leader.
+constexpr bool needs_heartbeat(const Job& job) {
+  if (job.goal == Goal::reconnect) return job.exists() && job.state != JobState::moving;
+  return job.exists() && (!job.may_linger() || job.is_ahead());
+}
+
 class Presence {
  public:
   using Heartbeats = std::map<std::string, std::string>;  // by node

@@ -7,6 +7,10 @@
 
 namespace xvm::jobs {
 
+// Its stop ends after so long even if no controller has removed it, since no guest is recovered
+// meanwhile. agent/package/ocf/reservation has the same time.
+inline constexpr std::int64_t reservation_wait_s = 870;
+
 // Any other resource that the guest needs stops only after an action on the source.
 std::vector<Resource> clones_needed_on(const Snapshot& s, Resource guest, Node n);
 bool needs_reservation(const Snapshot& s, Resource guest, Node n);

@@ -128,6 +128,17 @@ TEST(JudgeStop, FollowsTheTableOfAHandOverInEveryCombination) {
   expect_the_written_verdict(Method::hand_over, hand_over_table());
 }
 
+TEST(PausedCopy, HasRunUnlessItLooksLikeOneThatAMigrationLeaves) {
+  const auto has_run = [](PauseReason why, bool defined) {
+    return has_run_before_pause({.activity = Activity::paused, .pause = why, .defined = defined});
+  };
+  EXPECT_FALSE(has_run(PauseReason::user, true));
+  EXPECT_FALSE(has_run(PauseReason::other, true));
+  EXPECT_TRUE(has_run(PauseReason::user, false));
+  EXPECT_TRUE(has_run(PauseReason::io_error, true));
+  EXPECT_TRUE(has_run(PauseReason::saving, true));
+}
+
 TEST(JudgeStop, DisownsNoPausedGuestThatItsNodeRemembersAsItsOwn) {
   const Claim ended{.epoch = 2, .state = ClaimState::released, .owner = peer};
   const Facts facts{.readable = true, .members = three};

@@ -33,13 +33,7 @@ struct StopOrder {
   bool is_held_with_other = false;
 };
 
-constexpr bool refuses_stop(const StopOrder& o) {
-  const bool is_wanted = o.is_requested || o.was_failed_by_hand || o.needs_restart;
-  const bool risks_fencing = !o.is_recorded || !o.can_block;
-  if (is_wanted || risks_fencing || !o.is_quorate || o.node_stops) return false;
-  return o.is_held_with_other || o.without_failures == Fate::stays ||
-         (o.without_failures == Fate::migrates && (o.stays || !o.has_failed_migration));
-}
+bool refuses_stop(const StopOrder& o);
 
 struct RefusalView {
   bool has_refused = false;  // our on-fail=block is set

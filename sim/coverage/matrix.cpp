@@ -73,7 +73,6 @@ constexpr std::string_view looks = "the world would have to change at 40 looks: 
 constexpr std::string_view one_timer = "no other timer is armed in that state";
 constexpr std::string_view debt =
     "a leftover elsewhere, and a job or a change here between two looks: start_pays_debts_test";
-constexpr std::string_view survives = "a stale copy outlives its destroy: stale_copy_test";
 constexpr std::string_view resumed =
     "a copy resumed by hand, and a claim refused at that moment: walk_test";
 constexpr std::string_view no_xen = "simulated guests reboot without a gap: reboot_gap_test";
@@ -100,16 +99,12 @@ constexpr std::array list{
     Unreachable{"probe.Observing: Judged [look-again] -> Waiting", no_xen},
     Unreachable{"probe.Waiting: Expired [is reboot gap] -> Observing", no_xen},
     Unreachable{"no: probe.Waiting: Expired [is reboot gap] -> Observing", no_xen},
-    Unreachable{"no: probe.Proving: Observed [is seen inactive] -> Done", survives},
-    Unreachable{"probe.Proving: Observed [is not seen inactive] -> Done", survives},
     Unreachable{"probe ends: unknown-too-long",
                 "the second witness always answers for the emulator of its own node: health_test"},
     Unreachable{"settling.Holding: JobAborted -> stays",
                 "the answer to an abort would have to outlast two looks at both sides"},
     Unreachable{"settling.Calming: JobIdle [is busy and out of time] -> Done",
                 "a late request, and a copy that outlasts every abort: late_migration_test"},
-    Unreachable{"start.Settling: Returned [is unpaid elsewhere] -> Done",
-                "ADMIN read-only, and a claim with something owed elsewhere: unpaid_claim_test"},
     Unreachable{"no: settling.Swapping: ClaimLinked [link is won] -> Enforcing", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is doubtful] -> Done", resumed},
     Unreachable{"settling.Swapping: ClaimLinked [link is failed] -> Done", resumed},

@@ -4,10 +4,10 @@
 # objects of xvm_flaws gets no second copy of them: the linker takes no member of an archive whose
 # symbols are all there, and refuses two of a kind.
 set(behind_flaws
-  model/definitions/ruling.cpp=rule,recipients
+  model/definitions/ruling.cpp=rule,recipients,veto_after_storing
   model/jobs/controller.cpp=decide
   model/jobs/job_judgement.cpp=judge_job
-  model/jobs/lease.cpp=target_report,has_waited_long
+  model/jobs/lease.cpp=target_report,has_waited_long,monitor_looks_again
   model/jobs/reservation.cpp=needs_reservation
   model/machine/runner.cpp=silence_of
   model/methods/migration_progress.cpp=judge_copy
@@ -19,6 +19,8 @@ set(behind_flaws
   model/node/evacuation.cpp=step_evacuation
   model/node/heartbeat.cpp=note_heartbeat
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
+  model/node/stop_refusal.cpp=refuses_stop
+  model/placement/overfill.cpp=judge_departure
   fakes/node/migration.cpp=advance
   sim/definitions/stores.cpp=save_before_undefine,wake_watcher
   sim/world/stop_refusal.cpp=on_fail_of_refusal)
@@ -40,7 +42,8 @@ set_source_files_properties(${stepper} ${sound}
   PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)  # a member of its archive each
 
 add_library(xvm_flaws OBJECT
-  flawed_controller.cpp flawed_feeds.cpp misjudged.cpp mismeasured.cpp ${stepper} ${sound})
+  flawed_actions.cpp flawed_controller.cpp flawed_feeds.cpp misjudged.cpp mismeasured.cpp
+  ${stepper} ${sound})
 target_link_libraries(xvm_flaws PUBLIC xvm_build xvm_model xvm_fakes)
 
 # The commands of xvm-sim, without its main, and whatever it links.

@@ -78,6 +78,7 @@ enum class Flaw : std::uint8_t {
   edit_not_reported,
   unclean_end_vetoes,
   watch_waits_for_pacemaker,
+  boots_unrecorded,
   // the node controller
   stop_never_refused,
   refusal_never_cleared,
@@ -106,6 +107,11 @@ enum class Flaw : std::uint8_t {
   lease_hides_crash,
   lease_hides_restart,
   restored_job_repeated,
+  // around a method
+  monitor_sleeps_on_lease,
+  wanted_stop_refused,
+  own_on_fail_ignored,
+  full_target_ignored,
   // what is measured
   busy_guest_is_hung,
   hang_never_noticed,

@@ -157,6 +157,12 @@ NodeSet recipients(const Census& census, const Version& version, bool is_in_dire
   return planted(Flaw::version_not_sent) ? nodes & NodeSet::of(census.self) : nodes;
 }
 
+Reason sound_veto_after_storing(const Census& census, ExportOutcome outcome);
+
+Reason veto_after_storing(const Census& census, ExportOutcome outcome) {
+  return planted(Flaw::boots_unrecorded) ? Reason::none : sound_veto_after_storing(census, outcome);
+}
+
 }  // namespace xvm::definitions
 
 namespace xvm::sim {

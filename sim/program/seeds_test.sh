@@ -10,6 +10,13 @@ for seed in 12016742 12036766 12100610 12117522 12140974 12146808 12156642 12157
   (cd ../.. && "$1" run --seed "$seed")
 done
 report=$(cd ../.. && "$1" run --setup protect --seeds 1..5000) || { echo "$report" && exit 1; }
+# Those seeds have no host that shuts down, and no guest that hangs.
+for rare in 'jobs host-shutdown S16' 'varied guest-locks-up L6'; do
+  read -r setup fault judge <<<"$rare"
+  more=$(cd ../.. && "$1" run --setup "$setup" --fault "$fault" --seeds 1..300) ||
+    { echo "$more" && exit 1; }
+  report+=$'\n'$(grep -F "($judge):" <<<"$more" || true)
+done
 echo "$report"
 # Among all faults, this one comes only once in 10,000 seeds.
 kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 601..1200) ||
@@ -22,6 +29,8 @@ awk '
   /\(S10\):/ { judge = "boot" }
   /\(S11\):/ { judge = "reboot" }
   /\(L5\):/ { judge = "hidden" }
+  /\(L6\):/ { judge = "hang" }
+  /\(S16\):/ { judge = "unasked" }
   /\(L2\):/ { judge = "lapse" }
   /\(S13, L3\):/ { judge = "hold" }
   /^executed nowhere/ { judge = "down" }

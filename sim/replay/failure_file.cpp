@@ -46,8 +46,7 @@ class DomainOptions {
     set(peer_uri, p.is_unconnected, 0);
     set(admin_wait, p.waits_for_admin, 0);
     set(heartbeat, p.heartbeat_s, 0);
-    set(stall_check, p.checks_stall, 0);
-    set(outage_check, p.checks_outage, 0);
+    set(own_on_fail, p.has_own_on_fail, 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);

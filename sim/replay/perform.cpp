@@ -101,8 +101,7 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case peer_uri: p.is_unconnected = o.number == 1; return;
     case admin_wait: p.waits_for_admin = o.number == 1; return;
     case heartbeat: p.heartbeat_s = o.number; return;
-    case stall_check: p.checks_stall = o.number == 1; return;
-    case outage_check: p.checks_outage = o.number == 1; return;
+    case own_on_fail: p.has_own_on_fail = o.number == 1; return;
     case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;

@@ -184,6 +184,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::vitality:
     case Kind::resumes_fail:
     case Kind::storage_outage:
+    case Kind::restart_demanded:
     case Kind::change:
     case Kind::announced_change:
     case Kind::kill_watcher:

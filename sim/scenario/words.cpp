@@ -291,6 +291,8 @@ constexpr std::array deeds{
     DeedRow{resumes_work, "resumes of DOMAIN on NODE work", "... and no longer", both, is(Kind::resumes_fail, 0), nothing, simulated},
     DeedRow{storage_outage, "storage of DOMAIN hangs everywhere", "it is late on every node, until it is ready there", both, is(Kind::storage_outage), nothing, simulated},
     DeedRow{shut_down_host, "shut down NODE", "`systemctl poweroff`: it is off after its guests, or after 30 minutes", pacemaker, is(Kind::job_command, JobCommand::power_off), nothing, simulated},
+    DeedRow{fail_by_hand, "fail DOMAIN on NODE", "`crm_resource --fail`; void unless it is monitored there and no action runs", pacemaker, is(Kind::restart_demanded, Demand::failed_by_hand), nothing, simulated},
+    DeedRow{change_parameter, "change parameter of DOMAIN on NODE", "one that needs a restart; void in the same cases", pacemaker, is(Kind::restart_demanded, Demand::changed_parameter), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on
@@ -334,8 +336,7 @@ constexpr std::array options{
     OptionRow{peer_uri, "peer-uri", Place::domain, choice, "default|none", "Pacemaker: with `none` no node connects to another one's hypervisor"},
     OptionRow{admin_wait, "admin-wait", Place::domain, choice, "no|yes", "GDS: a start waits for a silent ADMIN, as in production; a file that does not say so fails at once"},
     OptionRow{heartbeat, "heartbeat", Place::domain, duration, "", "HEARTBEAT; default: the guest agent is not asked"},
-    OptionRow{stall_check, "stall-check", Place::domain, choice, "no|yes", "a copy is aborted by its progress, as in production; a file that does not say so waits for a timeout"},
-    OptionRow{outage_check, "outage-check", Place::domain, choice, "no|yes", "with the service: hanging storage counts as lost after a wait, as in production; otherwise at once"},
+    OptionRow{own_on_fail, "own-on-fail", Place::domain, choice, "no|yes", "Pacemaker: its stop has an administrator's on-fail=fence, which takes precedence over that of a refusal"},
     OptionRow{guest, "guest", Place::domain, choice, "graceful|slow|hung|crashing|rebooting", "what it makes of a shutdown request"},
     OptionRow{on_crash, "on-crash", Place::domain, choice, "preserve|destroy", "`<on_crash>` of its definition"},
     OptionRow{image_lock, "image-lock", Place::domain, choice, "no|yes", "QEMU locks its disk: no second copy can run"},

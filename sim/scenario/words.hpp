@@ -180,6 +180,8 @@ enum class DeedWord : std::uint8_t {
   resumes_work,
   storage_outage,
   shut_down_host,
+  fail_by_hand,
+  change_parameter,
   nothing,
 };
 

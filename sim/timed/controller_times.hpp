@@ -68,8 +68,7 @@ std::int64_t controller_due_us(const W& w, const Choice& c, Latency& latency, st
     case Kind::command_look: return now_us + latency.between(50 * ms, 2 * second);
     case Kind::command_timeout:
       return std::max(now_us, w.controls[c.domain].command.deadline_s * second);
-    // Sooner than in production, or the killed service would always be back first.
-    case Kind::heartbeat_missed: return now_us + latency.between(second, 20 * second);
+    case Kind::heartbeat_missed: return now_us + jobs::alert_look_s * second;
     case Kind::monitor_wakes: return wake_due_us(w, c, latency, now_us);
     case Kind::lease_expires: return now_us + jobs::lease_s * second;
     case Kind::copies_end: return now_us + node::HostShutdown{}.copy_s() * second;

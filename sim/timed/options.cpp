@@ -238,15 +238,11 @@ void draw_placement(Formation& f, Dice& dice) {
   }
 }
 
-// What the agent decides by measuring time. Its dice are its own, so other seeds keep their course.
+// Faults that the agent notices by measuring time.
 void draw_measures(RunOptions& o) {
   Dice dice(o.seed ^ 0x6d6564dcU);
   const bool is_varied = o.setup == Setup::varied;
   if (!dice.percent(30) || !is_swarm(o) || (!is_varied && o.setup != Setup::jobs)) return;
-  for (DomainForm& d : o.formation.domains) {
-    d.policy.checks_stall = true;
-    d.policy.checks_outage = is_varied;
-  }
   const auto draw = [&](Fault fault, unsigned percent, std::uint32_t mean_s) {
     if (dice.percent(percent)) mean_of(o, fault) = mean_s;
   };
@@ -261,26 +257,32 @@ void draw_measures(RunOptions& o) {
   draw(Fault::storage_outage, is_varied ? 20 : 0, 1'200);
 }
 
+// What keeps a stop from being refused.
+void draw_unrefused_stops(RunOptions& o) {
+  Dice dice(o.seed ^ 0x6661696cU);
+  if (!is_swarm(o)) return;
+  if (dice.percent(15)) mean_of(o, Fault::restart_demanded) = 300;
+  for (DomainForm& d : o.formation.domains)
+    d.policy.has_own_on_fail = o.setup == Setup::varied && dice.percent(5);
+}
+
 // The settings without which these faults would not strike, or nobody would notice.
 void equip_guests(RunOptions& o) {
   Dice dice(o.seed ^ 0x70756c73U);
   for (DomainForm& d : o.formation.domains) {
     if (mean_of(o, Fault::guest_locks_up) != 0)
       d.policy.heartbeat_s = dice.pick(std::array<std::uint16_t, 3>{15, 60, 180});
-    if (mean_of(o, Fault::storage_outage) == 0) continue;
-    d.policy.checks_outage = true;
-    if (dice.percent(70)) d.policy.on_io_error = OnIoError::move;
+    if (mean_of(o, Fault::storage_outage) != 0 && dice.percent(70))
+      d.policy.on_io_error = OnIoError::move;
   }
 }
 
-std::string measures_text(const Policy& p) {
-  std::string text = p.heartbeat_s == 0 ? "" : fmt::format(" heartbeat={}s", p.heartbeat_s);
-  if (p.checks_stall) text += " stall-check=yes";
-  return p.checks_outage ? text + " outage-check=yes" : text;
+std::string heartbeat_text(const Policy& p) {
+  return p.heartbeat_s == 0 ? "" : fmt::format(" heartbeat={}s", p.heartbeat_s);
 }
 
 std::string dependencies_text(const DomainForm& f) {
-  std::string text;
+  std::string text = f.policy.has_own_on_fail ? " own-on-fail=yes" : "";
   for (const unsigned first : f.pacemaker.after) text += fmt::format(" after=d{}", first + 1);
   if (f.pacemaker.has_optional_orders) text += " order-kind=optional";
   if (f.pacemaker.needs_storage) text += " filesystem=yes";
@@ -369,7 +371,9 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }
   draw_measures(o);
-  if (o.formation.pacemaker.has_service) equip_guests(o);
+  if (!o.formation.pacemaker.has_service) return o;
+  equip_guests(o);
+  draw_unrefused_stops(o);
   return o;
 }
 
@@ -392,7 +396,7 @@ std::string text_of(const RunOptions& o) {
   for (std::size_t d = 0; d < o.formation.domains.size(); ++d) {
     const std::string domain = domain_text(o.formation.domains[d]) +
                                dependencies_text(o.formation.domains[d]) +
-                               measures_text(o.formation.domains[d].policy);
+                               heartbeat_text(o.formation.domains[d].policy);
     if (domain != before) text += fmt::format("\n  d{}: {}", d + 1, domain);
     before = domain;
   }

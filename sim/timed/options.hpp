@@ -167,11 +167,6 @@ class MethodClock {
     const auto end_ms = plan_.after_failed_resume(spent_ms(now_us));
     return end_ms ? std::optional(began_us_ + *end_ms * 1000) : std::nullopt;
   }
-  // A copy that does not converge is given up before its limit. Without Policy::checks_stall, that
-  // is at a fixed share of B, on which the times in released scenarios depend.
-  std::int64_t no_convergence_us() const {
-    return began_us_ + migration_phases(budget_ms_).abort_at_ms * 1000;
-  }
   // Of a start.
   std::int64_t admin_timeout_us(Engine engine) const {
     return began_us_ + storage::admin_timeout_ms(engine, Method::start, budget_ms_) * 1000;

@@ -11,6 +11,7 @@
 #include "sim/timed/hidden_outages.hpp"
 #include "sim/timed/options.hpp"
 #include "sim/timed/recovery_waits.hpp"
+#include "sim/timed/service_heartbeats.hpp"
 #include "sim/timed/storage_outages.hpp"
 #include "sim/timed/watched_copy.hpp"
 #include "sim/world/apply.hpp"
@@ -173,9 +174,9 @@ struct RunResult {
   OutageExcuses hidden_outages{};
   HangExcuses hidden_hangs{};
   std::array<std::uint32_t, enum_count<ShutdownExcuse>> unasked{};  // S16
-  std::array<std::uint32_t, enum_count<LapseExcuse>> lapses{};     // when left alone (L2)
-  std::array<std::uint32_t, enum_count<HoldExcuse>> hold_harms{};  // S13 and L3
-  std::uint32_t killed_refusals = 0;                               // between their writes
+  std::array<std::uint32_t, enum_count<LapseExcuse>> lapses{};      // when left alone (L2)
+  std::array<std::uint32_t, enum_count<HoldExcuse>> hold_harms{};   // S13 and L3
+  std::uint32_t killed_refusals = 0;                                // between their writes
   std::uint32_t migrations = 0;
   std::uint32_t migrated = 0;  // a migration that came to its commit
   // Domains that executed nowhere for a reason: left alone, and after administrators had helped.
@@ -306,6 +307,7 @@ class Course {
   RecoveryClock<W> waits_{};
   HiddenOutages<W> outages_{};
   StorageOutages<W> storage_{};
+  ServiceHeartbeats<W> heartbeats_{};
   std::array<WatchedCopy, W::domain_capacity> copies_{};
   RunResult result_{};
   GuestPulses<W> pulses_{result_.hidden_hangs};
@@ -314,9 +316,10 @@ class Course {
   std::array<LostMigrationClaim, W::domain_capacity> lost_claims_{};
   std::array<std::int64_t, fault_kinds> fault_due_us_{};
   std::size_t next_fault_ = 0;  // the first of the earliest
-  std::uint64_t pending_ = 0;   // faults that wait for something to disturb, a bit for each kind
-  std::uint64_t busy_ = 0;      // domains of which a method runs or a migration is under way
-  std::uint64_t ahead_ = 0;     // domains that execute where Pacemaker does not know them yet
+  static_assert(fault_kinds <= 64);
+  std::uint64_t pending_ = 0;  // faults that wait for something to disturb, a bit for each kind
+  std::uint64_t busy_ = 0;     // domains of which a method runs or a migration is under way
+  std::uint64_t ahead_ = 0;    // domains that execute where Pacemaker does not know them yet
   struct Aim {
     Fault fault = Fault::disk_change;
     std::uint8_t domain = 0;

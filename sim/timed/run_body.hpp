@@ -154,6 +154,8 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::unknown_grace_over: return now_us_ + 180 * second;
     case Kind::turn: return turn_due_us(c);
     case Kind::pulse_look: return pulse_due_us(c);
+    case Kind::room_look: return now_us_ + latency_.between(100 * ms, second);
+    case Kind::reservation_expires: return now_us_ + jobs::reservation_wait_s * second;
     case Kind::progress_look: return now_us_ + copies_[c.domain].look_every_us();
     // No dice: the watcher must not shift the latencies that a saved scenario draws.
     case Kind::change_saved: return now_us_ + 20 * ms + now_us_ % (280 * ms);
@@ -198,9 +200,6 @@ template <class W>
 std::int64_t Course<W>::expire_due_us(const Choice& c) {
   const auto timer = static_cast<Timer>(c.detail);
   if (timer == Timer::graceful) times_of(c).shutdown_begins(now_us_);
-  const auto& domain = world_.domains[c.domain];
-  if (timer == Timer::migration_limit && domain.outpaces && !domain.policy.checks_stall)
-    return std::max(now_us_, clock_of(c).no_convergence_us());
   return clock_of(c).deadline_us(timer, now_us_);
 }
 

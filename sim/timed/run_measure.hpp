@@ -1,6 +1,6 @@
 // The part of Course for what the agent decides by measuring time: whether a guest hangs, a copy
-// stalls or storage is lost, and when a settling gives up. A world has no clock for that. Included
-// by sim/timed/run_body.hpp alone.
+// stalls, storage is lost or a service is absent, and when a settling gives up. A world has no
+// clock for that. Included by sim/timed/run_body.hpp alone.
 #pragma once
 
 #include "sim/timed/run.hpp"
@@ -11,8 +11,9 @@ template <class W>
 void Course<W>::follow_time(std::uint8_t domain) {
   const Policy& policy = world_.domains[domain].policy;
   if (policy.heartbeat_s != 0) pulses_.follow(world_, domain, now_us_);
-  if (policy.checks_stall) copies_[domain].follow(flow_of(world_, domain), now_us_);
-  if (policy.checks_outage) storage_.follow(world_, domain);
+  copies_[domain].follow(flow_of(world_, domain), now_us_);
+  if (has_timed_service(world_)) storage_.follow(world_, domain);
+  if (domain == 0) heartbeats_.follow(world_);
 }
 
 // Before the choice is applied. The verdict goes into its detail, or into the world.
@@ -37,8 +38,13 @@ Timing Course<W>::measure(Choice& c) {
       c.detail = told(look.verdict);
       return look.timing;
     }
-    case Kind::storage_look:
-      return at.d().policy.checks_outage ? storage_.look(at, now_us_) : Timing::kept;
+    case Kind::room_look:
+      if (!at.run().waited) queued_us_[c.domain][index(c.node)] = now_us_;
+      break;
+    case Kind::heartbeat_missed:
+      c.detail = heartbeats_.is_missed(world_, c.node, now_us_ / second) ? 0 : 1;
+      break;
+    case Kind::storage_look: return storage_.look(at, now_us_);
     default: break;
   }
   return Timing::kept;
@@ -49,7 +55,7 @@ Timing Course<W>::measure_call(const Choice& c) {
   const At<W> at{world_, c.domain, c.node, c.probe};
   const Policy& policy = at.d().policy;
   const Call& call = at.run().calls[c.slot];
-  if (call.asked == Asked::migrate && policy.checks_stall && !has_journey(at.d())) {
+  if (call.asked == Asked::migrate && !has_journey(at.d())) {
     const std::int64_t left_ms = std::max<std::int64_t>(clock_of(c).until_abort_ms(now_us_), 1);
     copies_[c.domain] =
         WatchedCopy({.stall = {.slows_down = true},
@@ -64,15 +70,13 @@ Timing Course<W>::measure_call(const Choice& c) {
   return asked.asks_guest && !asked.waits_for_disk ? pulses_.ask(at, now_us_) : Timing::kept;
 }
 
-// As Driver::hear(). A run that measures no copy and has no such fault keeps the whole time, on
-// which the course of the known seeds depends.
+// As Driver::hear().
 template <class W>
 void Course<W>::note_resume(const Choice& c) {
   if (static_cast<Asked>(c.more) != Asked::act || static_cast<Verb>(c.detail) != Verb::resume)
     return;
   const auto& d = world_.domains[c.domain];
   const Call& call = d.places[index(c.node)].runs[c.probe].calls[c.slot];
-  if (!d.policy.checks_stall && !d.places[index(call.node)].resumes_fail) return;
   if (c.kind == Kind::deliver && call.outcome == told(CallOutcome::ok)) return;
   if (const auto end_us = clock_of(c).after_failed_resume_us(now_us_)) {
     domains_[c.domain].bring_forward(

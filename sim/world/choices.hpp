@@ -62,7 +62,7 @@ struct Lister {
     }
     if (call.stage == Stage::waiting)
       push(Kind::backup_look, at.node, at.probe, slot, judge_backup(at, false) == DrainStep::wait);
-    if (call.stage == Stage::working && d().policy.checks_stall && !at.run().has_aborted_copy &&
+    if (call.stage == Stage::working && w.has_clock && !at.run().has_aborted_copy &&
         copying_of(call) != Copying::post_copy)
       push(Kind::progress_look, at.node, at.probe, slot);
     if (can_deliver(at, call)) push(Kind::deliver, at.node, at.probe, slot, call.detail, more);
@@ -91,8 +91,9 @@ struct Lister {
     switch (at.run().life) {
       case Life::none: return;
       case Life::launched:
-        if (runs_methods(w, at.node)) push(Kind::begin, at.node, at.probe, 0, 0, method);
-        return;
+        if (!runs_methods(w, at.node)) return;
+        return push(at.run().awaits_room ? Kind::room_look : Kind::begin, at.node, at.probe, 0, 0,
+                    method);
       case Life::running: return running_choices(at);
       case Life::ended:
         if (runs_methods(w, at.node)) push(Kind::tell_end, at.node, at.probe, 0, 0, method);
@@ -197,6 +198,11 @@ struct Lister {
       const auto& t = d().timers[i].timer;
       push(Kind::rgm_timer, t.node, 0, t.slot, static_cast<unsigned>(t.name),
            method_timed_by(w, domain, t));
+    }
+    if constexpr (PacemakerWorld<W>) {
+      for (const NodeId n : w.pacemaker.storage.reservation_stopping) {
+        if (domain == 0 && w.has_clock && awake(w, n)) push(Kind::reservation_expires, n);
+      }
     }
     list_controller(w, domain, [this](Kind kind, NodeId n, unsigned slot, unsigned detail) {
       push(kind, n, 0, slot, detail);

@@ -334,7 +334,9 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::restart_service:
       w.no_service = w.no_service.without(c.node);
       return note_presence(w, w.unheard, s.deeds);
-    case Kind::heartbeat_missed: return note_presence(w, w.unheard.with(c.node), s.deeds);
+    case Kind::heartbeat_missed:
+      if (c.detail == 0) note_presence(w, w.unheard.with(c.node), s.deeds);
+      return;
     case Kind::stop_pacemaker: return stop_pacemaker(w, c.node, s.deeds);
     case Kind::job_command:
       if (!controller_allows(w, c)) return;

@@ -233,8 +233,16 @@ struct FaultLister {
     }
   }
   void on_shared_storage() const {
+    for (unsigned d = 0; d < w.domain_count && has_timed_service(w); ++d)
+      push(Kind::storage_outage, d, NodeId::none);
+  }
+  void on_resources() const {
     for (unsigned d = 0; d < w.domain_count; ++d) {
-      if (w.domains[d].policy.checks_outage) push(Kind::storage_outage, d, NodeId::none);
+      for (const NodeId n : w.domains[d].node_list) {
+        if (!can_demand_restart(w, d, n)) continue;
+        push(Kind::restart_demanded, d, n, 0, 0, told(Demand::failed_by_hand));
+        push(Kind::restart_demanded, d, n, 0, 0, told(Demand::changed_parameter));
+      }
     }
   }
   void on_claims() const {
@@ -349,6 +357,7 @@ struct FaultLister {
       case Fault::host_shutdown:
         if (has_timed_service(w)) on_jobs({JobCommand::power_off});
         return;
+      case Fault::restart_demanded: return on_resources();
       case Fault::claim_rolled_back: return on_records();
       case Fault::edit:
         return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});

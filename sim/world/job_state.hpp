@@ -2,6 +2,7 @@
 #pragma once
 
 #include "model/jobs/controller.hpp"
+#include "sim/world/kind.hpp"
 
 #include <array>
 
@@ -33,6 +34,7 @@ struct JobOnNode {
   jobs::TargetReport report = jobs::TargetReport::running;
   std::uint32_t reported_s = 0;  // 0: long ago
   Vouching vouching{};
+  Demand demand = Demand::none;  // see demand_on()
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;

@@ -4,6 +4,7 @@
 #include "model/jobs/change.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/jobs/reboot.hpp"
+#include "model/jobs/reservation.hpp"
 #include "sim/world/by_hand.hpp"
 #include "sim/world/job_snapshot.hpp"
 
@@ -186,6 +187,20 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
     if (target != jobs::no_node) change = {jobs::Command::restart, {r}, target};
   }
   commit(w, snapshot, plan_change(snapshot, change).next, console, s);
+}
+
+// Its stop has waited in vain for a controller.
+template <RgmWorld W>
+void expire_reservation(W&, NodeId, Scratch&) {
+  std::abort();  // it has none
+}
+template <PacemakerWorld W>
+void expire_reservation(W& w, NodeId n, Scratch& s) {
+  pacemaker::Storage& storage = w.pacemaker.storage;
+  storage.reservation_started = storage.reservation_started.without(n);
+  storage.reservation_stopping = storage.reservation_stopping.without(n);
+  s.deeds.touch_all();
+  tell(w, pacemaker::Reconfigured{}, s);
 }
 
 // After every choice.

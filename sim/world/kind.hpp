@@ -119,7 +119,7 @@ enum class Kind : std::uint8_t {
   lease_expires,
   forecast_fails,  // fault
   forecast_works,
-  heartbeat_missed,
+  heartbeat_missed,  // detail 1: not yet, says the clock (sim/timed/service_heartbeats.hpp)
   command_timeout,
   // The memory that a node has for the protected guests (sim/world/capacity_view.hpp).
   memory_taken,  // fault
@@ -130,12 +130,15 @@ enum class Kind : std::uint8_t {
   backup_ends,
   backup_look,  // slot: the migration that waits; detail: 1 when only the copy's time is left
   // Only in runs with a clock, which has the agent's notes and gives the details (sim/timed).
-  vitality,        // fault: node; detail: fakes::Boot; ready: no longer
-  pulse_look,      // of a stop at a guest that was found hung
-  progress_look,   // slot: the migration; detail: CopyVerdict
-  resumes_fail,    // fault: node; detail 0: no longer
-  storage_outage,  // fault: the storage of a domain hangs on all nodes
-  host_look,       // of the units that stop with their host (sim/world/host_shutdown.hpp)
+  vitality,             // fault: node; detail: fakes::Boot; ready: no longer
+  pulse_look,           // of a stop at a guest that was found hung
+  progress_look,        // slot: the migration; detail: CopyVerdict
+  resumes_fail,         // fault: node; detail 0: no longer
+  storage_outage,       // fault: the storage of a domain hangs on all nodes
+  host_look,            // of the units that stop with their host (sim/world/host_shutdown.hpp)
+  room_look,            // of a migrate_to, at its target (sim/world/departure.hpp)
+  reservation_expires,  // node; listed with the first domain
+  restart_demanded,     // fault: node; detail: Demand (sim/world/restart_demand.hpp)
 };
 
 constexpr bool is_of_controller(Kind kind) {
@@ -163,6 +166,9 @@ enum class JobCommand : std::uint8_t {
   leave,      // systemctl stop pacemaker
   power_off,  // systemctl poweroff
 };
+
+// How an administrator has Pacemaker restart a healthy guest.
+enum class Demand : std::uint8_t { none, failed_by_hand, changed_parameter };
 
 enum class Alteration : std::uint8_t {
   edit,      // of anything but its disk

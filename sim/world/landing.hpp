@@ -416,15 +416,16 @@ void land_elsewhere(const At<W>& at, Call& call) {
 }
 
 // One migration of a domain at a time: while an older one is not over, the new one is refused.
-template <class D>
-bool begin_journey(D& d, const Call& call, bool client_lives) {
+template <class W, class D>
+bool begin_journey(const W& w, D& d, const Call& call, bool client_lives) {
   if (has_journey(d)) return false;
   d.journey = {};
   d.journey.migration.plan = fakes::two_phase;
   d.journey.migration.plan.live = copying_of(call) != Copying::suspended;
   if (copying_of(call) == Copying::post_copy) {
     d.journey.migration.plan.if_outpaced = fakes::Outpaced::post_copy;
-  } else if (d.policy.post_copy && !d.policy.checks_stall) {
+  } else if (d.policy.post_copy && !w.has_clock) {
+    // A search cannot measure the progress, and may give the copy up at any moment.
     d.journey.migration.plan.if_outpaced = fakes::Outpaced::given_up;
   }
   d.journey.migration.plan.obstacle = d.obstacle;
@@ -454,9 +455,9 @@ void land_at_hypervisor(const At<W>& at, Call& call, Deeds& deeds) {
       call.outcome = told(CallOutcome::refused);
       at.run().has_aborted_copy = false;
       if (gives_up_copies(at.w, at.node)) break;
-      call.stage = d.has_backup                   ? Stage::waiting
-                   : begin_journey(d, call, true) ? Stage::working
-                                                  : Stage::landed;
+      call.stage = d.has_backup                         ? Stage::waiting
+                   : begin_journey(at.w, d, call, true) ? Stage::working
+                                                        : Stage::landed;
       // Its node stood still since, and somebody settled.
       if (call.stage == Stage::working && at.run().at_reading != d.newest) {
         d.places[index(call.other)].stray = true;
@@ -488,7 +489,7 @@ template <class W>
 storage::Reach reach_of_storage(const At<W>& at) {
   using storage::Reach;
   if (at.place().hindrance != Reason::storage_unavailable) return Reach::readable;
-  if (at.d().policy.checks_outage && hangs_in_kernel(at.d(), at.node))
+  if (has_timed_service(at.w) && hangs_in_kernel(at.d(), at.node))
     return at.place().is_storage_lost ? Reach::lost_here : Reach::lost;
   return spares_another(at, at.place().hindrance) ? Reach::lost_here : Reach::lost;
 }
@@ -590,7 +591,7 @@ void land_late(W& w, std::uint8_t domain, Late& slot, Deeds& deeds) {
   const At<W> at{w, domain, late.actor, 0};
   if (!save_what_goes(at, call)) return;
   if (late.asked == Asked::migrate) {
-    if (begin_journey(d, call, false)) d.places[index(late.other)].stray = true;
+    if (begin_journey(w, d, call, false)) d.places[index(late.other)].stray = true;
   } else if (late.asked == Asked::define && w.has_versions) {
     define_current(at, Method::start, late.node, deeds);
   } else {

@@ -51,6 +51,25 @@ bool pacemaker_stops(const W& w, NodeId n) {
   return w.stopping.contains(n) || w.pacemaker.nodes[index(n)].shuts_down;
 }
 
+template <class W>
+bool can_demand_restart(const W& w, unsigned domain, NodeId n) {
+  if constexpr (PacemakerWorld<W>) {
+    const pacemaker::Cell& cell = w.pacemaker.cells[domain][index(n)];
+    return has_timed_service(w) && cell.monitored && cell.running == pacemaker::Op::none &&
+           cell.role == pacemaker::Role::started && in_touch(w, n);
+  }
+  return false;
+}
+
+// A failure by hand counts while it is the last entry of the history, and a changed parameter until
+// the guest has stopped.
+template <PacemakerWorld W>
+Demand demand_on(const W& w, unsigned domain, NodeId n) {
+  const Demand demand = w.controls[domain].nodes[index(n)].job.demand;
+  const bool is_erased = w.pacemaker.cells[domain][index(n)].failure == pacemaker::Failure::none;
+  return demand == Demand::failed_by_hand && is_erased ? Demand::none : demand;
+}
+
 // What Pacemaker would do with a managed guest of which it knew only that it runs on these nodes.
 template <class State>
 node::Fate fate_in(State p, unsigned domain, NodeId n, NodeSet others = {}) {
@@ -81,6 +100,11 @@ auto without_our_holds(const W& w, unsigned side, unsigned domain) {
 template <PacemakerWorld W, class Run>
 void note_action_end(W& w, unsigned domain, NodeId n, const Run& run, Deeds& deeds) {
   GuestOnNode& here = w.controls[domain].nodes[index(n)];
+  const bool has_succeeded = !run.killed && run.exit_code == 0;
+  const bool ends_demand = here.job.demand == Demand::failed_by_hand
+                               ? run.method != pacemaker::Op::monitor || !has_succeeded
+                               : !is_probe(run.method) && has_succeeded;
+  if (ends_demand) here.job.demand = Demand::none;
   const bool is_verdict =
       !run.killed && run.method != pacemaker::Op::migrate_to && run.method != pacemaker::Op::stop;
   if (is_verdict || run.method == pacemaker::Op::start) {
@@ -112,7 +136,9 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
   // The simulated Pacemaker forgets the storage of a node that returns unfenced.
   if (p.resources[domain].config.needs_storage && !p.storage.started.contains(n))
     return RebootCause::node_lost;
-  if (w.controls[domain].was_released_by_hand) return RebootCause::requested;
+  if (w.controls[domain].was_released_by_hand || demand_on(w, domain, n) != Demand::none)
+    return RebootCause::requested;
+  if (policy.has_own_on_fail) return RebootCause::configured;
   const node::Fate fate = fate_in(without_our_holds(w, p.nodes[index(n)].side, domain), domain, n);
   stop.may_survive = fate == node::Fate::stays ||
                      (fate == node::Fate::migrates &&

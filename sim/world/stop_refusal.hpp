@@ -101,6 +101,9 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
        .node_stops = pacemaker_stops(at.w, at.node),
        .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
        .has_failed_migration = has_failed_migration(p, at.domain),
+       .was_failed_by_hand = demand_on(at.w, at.domain, at.node) == Demand::failed_by_hand,
+       .needs_restart = demand_on(at.w, at.domain, at.node) == Demand::changed_parameter,
+       .can_block = !policy.has_own_on_fail,
        .is_held_with_other =
            node::follows_held_guest(holds.graph().dependencies, at.domain,
                                     [&](std::size_t r) { return holds.guest(r).hold; })});
@@ -132,7 +135,7 @@ void refuse_stop(const At<W>& at, Call& call, Scratch& s) {
   }
   call.outcome = static_cast<std::uint8_t>(CallOutcome::ok);
   pacemaker::OnFail& on_fail = p.resources[at.domain].config.on_stop_fail;
-  if (!std::exchange(control.has_refused, true)) {
+  if (!std::exchange(control.has_refused, true) && !at.d().policy.has_own_on_fail) {
     control.was_blocking = std::exchange(on_fail, on_fail_of_refusal()) != pacemaker::OnFail::fence;
   }
   tell(at.w, pacemaker::Reconfigured{}, s);

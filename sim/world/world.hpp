@@ -182,6 +182,7 @@ struct RunOf {
   bool waited = false;            // for the lock, before it began
   bool doubts_life = false;       // a stop whose guest was found hung has yet to ask it again
   bool has_aborted_copy = false;  // by its progress
+  bool awaits_room = false;       // a migrate_to, before it begins (sim/world/departure.hpp)
   // Of a start that waits for ADMIN.
   bool awaits_admin = false;            // its machine has not begun, or has finished
   bool gave_up_call = false;            // since its machine began
@@ -271,10 +272,8 @@ struct Policy {
   OnIoError on_io_error = OnIoError::leave;
   bool is_unconnected = false;  // peer_uri=none
   bool waits_for_admin = false;
-  // These need a clock.
-  bool checks_stall = false;      // otherwise only its timeout ends a copy
-  bool checks_outage = false;     // otherwise storage counts as lost here at once
-  std::uint16_t heartbeat_s = 0;  // 0: the guest agent is not asked
+  bool has_own_on_fail = false;   // of its stop, and it takes precedence over ours
+  std::uint16_t heartbeat_s = 0;  // needs a clock; 0: the guest agent is not asked
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -390,8 +389,9 @@ enum class Fault : std::uint8_t {
   resumes_fail,
   storage_outage,
   host_shutdown,
+  restart_demanded,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::host_shutdown) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::restart_demanded) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
@@ -447,10 +447,9 @@ concept RgmWorld = W::engine == Engine::gds;
 template <class W>
 concept PacemakerWorld = W::engine == Engine::pacemaker;
 
-// A seeded run or a scenario with the service, and no search.
 template <class W>
 bool has_timed_service(const W& w) {
-  if constexpr (PacemakerWorld<W>) return w.has_service && w.version != 0;
+  if constexpr (PacemakerWorld<W>) return w.has_service && w.has_clock;
   return false;
 }
 

@@ -152,10 +152,7 @@ void NodeController::note_sources(pugi::xml_node configuration) {
   working_.clear();
   for (const auto& [resource, mark] : pacemaker::jobs_in(configuration)) {
     sources_.insert(mark.source);
-    const bool lingers = mark.job.goal == jobs::Goal::reconnect
-                             ? mark.job.state == jobs::JobState::moving
-                             : mark.job.may_linger() && !mark.job.is_ahead();
-    if (!lingers) working_.insert(mark.source);
+    if (jobs::needs_heartbeat(mark.job)) working_.insert(mark.source);
   }
   for (const auto& [node, drain] : pacemaker::drains_in(configuration)) {
     sources_.insert(node);

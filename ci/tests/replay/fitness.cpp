@@ -53,8 +53,7 @@ bool can_set(const sim::Option& o) {
     case address:
     case long_copy:
     case heartbeat:
-    case stall_check:
-    case outage_check:
+    case own_on_fail:
     case remote:
     case on_crash:
     case image_lock:
