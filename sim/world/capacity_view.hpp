@@ -20,28 +20,19 @@ inline std::uint16_t amount_of(const placement::Attribute& edit) {
 }
 
 template <PacemakerWorld W>
-placement::Capacity capacity_of(const W& w) {
-  placement::Capacity capacity{.settings = placement::CapacitySettings{},
-                               .strategy = "utilization"};
-  for (unsigned n = 0; n < w.node_count; ++n)
-    capacity.nodes[std::to_string(n)][placement::memory_name] = w.pacemaker.nodes[n].memory;
-  for (unsigned d = 0; d < w.domain_count; ++d) {
-    const std::string guest = std::to_string(d);
-    capacity.guests.insert(guest);
-    capacity.needs[guest][placement::memory_name] = w.pacemaker.resources[d].config.memory;
-  }
-  return capacity;
-}
-
-template <PacemakerWorld W>
 jobs::CapacityView capacity_view(const W& w, const jobs::Snapshot& s) {
-  jobs::CapacityView view{.present = capacity_of(w)};
+  jobs::CapacityView view{
+      .present = {.settings = placement::CapacitySettings{}, .strategy = "utilization"}};
   for (jobs::Node n = 0; n < w.node_count; ++n) {
     const std::string name = std::to_string(n);
+    view.present.nodes[name][placement::memory_name] = w.pacemaker.nodes[n].memory;
     if (s.nodes[n].reports_memory)
       view.facts.reports[name] = {placement::unlimited, w.jobs[n].lacks_memory ? 1 : w.node_memory};
     for (unsigned d = 0; d < w.domain_count; ++d) {
-      if (jobs::has(s.resources[d].nodes, n)) view.facts.places[std::to_string(d)].insert(name);
+      const std::string guest = std::to_string(d);
+      view.present.guests.insert(guest);
+      view.present.needs[guest][placement::memory_name] = w.pacemaker.resources[d].config.memory;
+      if (jobs::has(s.resources[d].nodes, n)) view.facts.places[guest].insert(name);
     }
   }
   return view;

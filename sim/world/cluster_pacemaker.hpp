@@ -148,11 +148,7 @@ struct PacemakerActions {
     if (!is_probe(a.op) && action_waits(action_view(w, there.domain, a.node, a.op))) {
       there.place().queue.method = a.op;
     } else {
-      const bool has_job = lease_on(w, there.domain, a.node).in_force() != jobs::Lease::none;
       launch_action(there, a.op);
-      there.run().awaits_room =
-          a.op == pacemaker::Op::migrate_to && !has_job && has_timed_service(w) &&
-          w.pacemaker.cluster.placement != pacemaker::PlacementStrategy::by_count;
     }
     if (w.has_service && a.op == pacemaker::Op::migrate_to)
       note_news(w, a.node, News::attention, s.deeds);
