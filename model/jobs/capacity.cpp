@@ -26,13 +26,25 @@ bool shuts_down_guest(const Snapshot& s, const Plan& plan) {
   return false;
 }
 
-// They shut no guest down, unless that lets a waiting one of a higher priority start.
-// Otherwise it gives the present configuration.
+// A waiting guest starts, and each that is shut down for it boots again.
+bool is_worth_reboots(const Snapshot& s, const Plan& plan) {
+  bool recovers = false;
+  for (Resource r = 0; r < plan.size(); ++r) {
+    if (!s.resources[r].is_any_guest()) continue;
+    if (plan[r].stops_on != 0 && plan[r].starts_on == 0) return false;
+    recovers |= s.resources[r].nodes == 0 && plan[r].starts_on != 0 && s.plan[r].starts_on == 0;
+  }
+  return recovers;
+}
+
+// They shut no guest down, unless that lets a waiting one start. Only one of a higher priority may
+// keep it down. Otherwise it gives the present configuration.
 Configuration with_harmless(const Snapshot& s, const placement::Edits& edits) {
   Configuration next = s.configuration;
   next.edits = edits;
-  const bool harms = next != s.configuration && shuts_down_guest(s, s.forecast(next));
-  return harms ? s.configuration : next;
+  if (next == s.configuration) return next;
+  const Plan plan = s.forecast(next);
+  return shuts_down_guest(s, plan) && !is_worth_reboots(s, plan) ? s.configuration : next;
 }
 
 // Two nodes may disagree for a moment. Then only one commit succeeds.
