@@ -154,6 +154,7 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::unknown_grace_over: return now_us_ + 180 * second;
     case Kind::turn: return turn_due_us(c);
     case Kind::pulse_look: return pulse_due_us(c);
+    case Kind::reservation_expires: return now_us_ + jobs::reservation_wait_s * second;
     case Kind::progress_look: return now_us_ + copies_[c.domain].look_every_us();
     // No dice: the watcher must not shift the latencies that a saved scenario draws.
     case Kind::change_saved: return now_us_ + 20 * ms + now_us_ % (280 * ms);
@@ -198,9 +199,6 @@ template <class W>
 std::int64_t Course<W>::expire_due_us(const Choice& c) {
   const auto timer = static_cast<Timer>(c.detail);
   if (timer == Timer::graceful) times_of(c).shutdown_begins(now_us_);
-  const auto& domain = world_.domains[c.domain];
-  if (timer == Timer::migration_limit && domain.outpaces && !domain.policy.checks_stall)
-    return std::max(now_us_, clock_of(c).no_convergence_us());
   return clock_of(c).deadline_us(timer, now_us_);
 }
 
@@ -296,6 +294,8 @@ void Course<W>::note_end() {
   for (std::size_t i = 0; i < result_.boots.size(); ++i) result_.boots[i] += deeds.booted.boots[i];
   for (std::size_t i = 0; i < result_.reboots.size(); ++i)
     result_.reboots[i] += deeds.harm.reboots[i];
+  for (std::size_t i = 0; i < result_.unasked.size(); ++i)
+    result_.unasked[i] += deeds.harm.unasked[i];
   if (deeds.harm.excuse != HoldExcuse::none)
     ++result_.hold_harms[static_cast<std::size_t>(deeds.harm.excuse)];
   waits_.note(world_, now_us_, result_.recovery_waits);

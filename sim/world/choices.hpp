@@ -62,7 +62,7 @@ struct Lister {
     }
     if (call.stage == Stage::waiting)
       push(Kind::backup_look, at.node, at.probe, slot, judge_backup(at, false) == DrainStep::wait);
-    if (call.stage == Stage::working && d().policy.checks_stall && !at.run().has_aborted_copy &&
+    if (call.stage == Stage::working && w.has_clock && !at.run().has_aborted_copy &&
         copying_of(call) != Copying::post_copy)
       push(Kind::progress_look, at.node, at.probe, slot);
     if (can_deliver(at, call)) push(Kind::deliver, at.node, at.probe, slot, call.detail, more);
@@ -197,6 +197,11 @@ struct Lister {
       const auto& t = d().timers[i].timer;
       push(Kind::rgm_timer, t.node, 0, t.slot, static_cast<unsigned>(t.name),
            method_timed_by(w, domain, t));
+    }
+    if constexpr (PacemakerWorld<W>) {
+      for (const NodeId n : w.pacemaker.storage.reservation_stopping) {
+        if (domain == 0 && w.has_clock && awake(w, n)) push(Kind::reservation_expires, n);
+      }
     }
     list_controller(w, domain, [this](Kind kind, NodeId n, unsigned slot, unsigned detail) {
       push(kind, n, 0, slot, detail);

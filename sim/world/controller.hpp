@@ -51,8 +51,8 @@ void list_monitor(const W& w, unsigned domain, NodeId n, Push& push) {
   if (!cell.monitored || cell.running != pacemaker::Op::none || !in_touch(w, n)) return;
   const unsigned news =
       appearance_of(w, domain, n) ^ w.controls[domain].nodes[index(n)].monitored_as;
-  if (has_news_of_target(w, domain, n)) return push(Kind::monitor_wakes, n, 0u, 0u);
-  if (news != 0) push(Kind::monitor_wakes, n, 0u, (news & 0xffu) == 0 ? 1u : 0u);
+  if (const auto wake = wake_of_monitor(w, domain, n, news != 0, (news & 0xffU) != 0))
+    push(Kind::monitor_wakes, n, 0U, static_cast<unsigned>(*wake));
 }
 
 // --- what can happen -----------------------------------------------------------------------------
@@ -331,7 +331,9 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::restart_service:
       w.no_service = w.no_service.without(c.node);
       return note_presence(w, w.unheard, s.deeds);
-    case Kind::heartbeat_missed: return note_presence(w, w.unheard.with(c.node), s.deeds);
+    case Kind::heartbeat_missed:
+      if (c.detail == 0) note_presence(w, w.unheard.with(c.node), s.deeds);
+      return;
     case Kind::stop_pacemaker: return stop_pacemaker(w, c.node, s.deeds);
     case Kind::job_command:
       if (!controller_allows(w, c)) return;

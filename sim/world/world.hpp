@@ -271,10 +271,8 @@ struct Policy {
   OnIoError on_io_error = OnIoError::leave;
   bool is_unconnected = false;  // peer_uri=none
   bool waits_for_admin = false;
-  // These need a clock.
-  bool checks_stall = false;      // otherwise only its timeout ends a copy
-  bool checks_outage = false;     // otherwise storage counts as lost here at once
-  std::uint16_t heartbeat_s = 0;  // 0: the guest agent is not asked
+  bool has_own_on_fail = false;   // of its stop, and it takes precedence over ours
+  std::uint16_t heartbeat_s = 0;  // needs a clock; 0: the guest agent is not asked
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
 
@@ -390,8 +388,9 @@ enum class Fault : std::uint8_t {
   resumes_fail,
   storage_outage,
   host_shutdown,
+  restart_demanded,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::host_shutdown) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::restart_demanded) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);
@@ -419,6 +418,7 @@ struct WorldOf : EngineOf<Nodes, Domains> {
   NodeSet unfenceable = {};          // cannot be proven dead
   Admin admin = Admin::served;
   bool has_versions = false;  // Formation::has_versions
+  bool has_clock = false;     // a seeded run or a scenario (sim/timed), and no search
   std::uint16_t last_command = 0;
   std::array<std::uint8_t, fault_count> faults_left{};  // by Fault
   std::array<DomainOf<OfEngine>, Domains> domains{};
@@ -446,10 +446,9 @@ concept RgmWorld = W::engine == Engine::gds;
 template <class W>
 concept PacemakerWorld = W::engine == Engine::pacemaker;
 
-// A seeded run or a scenario with the service, and no search.
 template <class W>
 bool has_timed_service(const W& w) {
-  if constexpr (PacemakerWorld<W>) return w.has_service && w.version != 0;
+  if constexpr (PacemakerWorld<W>) return w.has_service && w.has_clock;
   return false;
 }
 
