@@ -122,8 +122,12 @@ bool is_the_guest(const Census& c, const Version& v) {
     // Copies that agree leave no doubt about the definition, whichever of them is the guest.
     const NodeSet alike = nodes_that(c, [&](NodeId n) { return found_on(c, n).mark == here.mark; });
     if (!executes) return false;
-    if (rivals.without(alike).empty()) return v.home == c.node || c.claim.held_by(c.node);
-    return is_owner(c) && !rivals.contains(v.home);
+    if (!rivals.without(alike).empty()) return is_owner(c) && !rivals.contains(v.home);
+    // Their change must be saved also if none of them is on the home or with the owner.
+    const bool has_better_rival = rivals.contains(v.home) || (c.claim.held_by(c.claim.owner) &&
+                                                              rivals.contains(c.claim.owner));
+    return v.home == c.node || c.claim.held_by(c.node) ||
+           (!has_better_rival && is_new(v, here.mark));
   }
   // The claim may be one from before this node was fenced.
   if (is_owner(c)) return executes || v.home == c.node || !is_superseded(v, here.mark);
