@@ -28,6 +28,15 @@ void add_wish_of_address(const Assignment& a, const Resource& guest, Scores& sco
   if (any_available(a, work)) scores = work;
 }
 
+struct Need {
+  std::int32_t memory = 0;
+  std::int32_t movable = 0;
+
+  Need with(const ResourceConfig& c) const {
+    return {memory + c.memory, movable + (c.is_movable ? c.memory : 0)};
+  }
+};
+
 struct Merge {
   const Machine& m;
   Assignment& a;
@@ -153,11 +162,11 @@ struct Assigner {
   }
 
   // Those that must be where r is need their memory there too.
-  std::int32_t memory_with_company(ResourceId r) const {
-    std::int32_t sum = m.v.config(r).memory;
+  Need need_with_company(ResourceId r) const {
+    Need sum = Need{}.with(m.v.config(r));
     for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
       const ResourceId other = resource_at(i);
-      if (!a.assigned[i] && is_company(r, other)) sum += m.v.config(other).memory;
+      if (!a.assigned[i] && is_company(r, other)) sum = sum.with(m.v.config(other));
     }
     return sum;
   }
@@ -172,14 +181,17 @@ struct Assigner {
     }
     return false;
   }
-  bool fits(NodeId n, std::int32_t need) const { return need == 0 || need <= memory(n); }
+  bool fits(NodeId n, Need need) const {
+    return (need.memory == 0 || need.memory <= memory(n)) &&
+           (need.movable == 0 || need.movable <= a.movable_left[xvm::index(n)]);
+  }
   // Bans nodes without room for all of the company; if none has, those without room for r.
   void ban_full_nodes(ResourceId r) const {
     if (!by_capacity()) return;
-    const std::int32_t together = memory_with_company(r);
+    const Need together = need_with_company(r);
     bool any = false;
     for (const NodeId n : a.available) any = any || (score(r, n) >= 0 && fits(n, together));
-    const std::int32_t need = any ? together : m.v.config(r).memory;
+    const Need need = any ? together : Need{}.with(m.v.config(r));
     for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
       if (!fits(node_at(i), need)) scores(r)[i] = -infinity;
     }
@@ -190,7 +202,9 @@ struct Assigner {
     a.chosen[index(r)] = n;
     if (n == NodeId::none) return;
     ++a.count[xvm::index(n)];
-    a.memory_left[xvm::index(n)] -= m.v.config(r).memory;
+    const Need need = Need{}.with(m.v.config(r));
+    a.memory_left[xvm::index(n)] -= need.memory;
+    a.movable_left[xvm::index(n)] -= need.movable;
   }
   bool allowed(ResourceId r, NodeId n) const {
     return n != NodeId::none && a.available.contains(n) && score(r, n) >= 0;
@@ -368,6 +382,7 @@ void assign_all(const Machine& m, unsigned side, Assignment& a) {
   }
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     a.memory_left[i] = m.v.node(node_at(i)).memory;
+    a.movable_left[i] = m.v.node(node_at(i)).movable_memory;
   }
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
     const ResourceId r = resource_at(i);

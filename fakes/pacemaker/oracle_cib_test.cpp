@@ -94,6 +94,8 @@ struct CibWriter {
     const std::string name = name_of(n), id = std::to_string(xvm::index(n) + 1);
     const pugi::xml_node entry = with(add(nodes, "node", id), {{"uname", name}});
     set_pair(entry, "utilization", name, "memory", std::to_string(x.memory));
+    if (x.has_movable_memory)
+      set_pair(entry, "utilization", name, "movable", std::to_string(x.movable_memory));
     if (x.standby) set_pair(entry, "instance_attributes", name, "standby", "on");
     const bool is_up = !x.unclean && !x.has_left;
     const pugi::xml_node state =
@@ -132,6 +134,8 @@ struct CibWriter {
     if (!resource(r).managed) add_meta(x, "is-managed", "false");
     if (!resource(r).enabled) add_meta(x, "target-role", "Stopped");
     if (c.memory != 0) set_pair(x, "utilization", id, "memory", std::to_string(c.memory));
+    if (c.memory != 0 && c.is_movable)
+      set_pair(x, "utilization", id, "movable", std::to_string(c.memory));
     if (c.kind == ResourceClass::stonith) return;
     const pugi::xml_node operations = x.append_child("operations");
     with(add(operations, "op", id + "-monitor"), {{"name", "monitor"}, {"interval", "5s"}});

@@ -35,6 +35,13 @@ void Twins::draw_cluster() {
     s_.nodes[i].memory = static_cast<std::uint16_t>(1000 + 500 * roll(7));
   }
   for (unsigned i = 0; i < resources_; ++i) draw_resource(i);
+  // The product has the second pool only with this strategy. It takes no draw of its own.
+  const bool has_pool = c.placement == PlacementStrategy::utilization && resources_ % 2 == 0;
+  for (unsigned i = 0; has_pool && i < nodes_; ++i) {
+    s_.nodes[i].has_movable_memory = true;
+    s_.nodes[i].movable_memory = static_cast<std::uint16_t>(s_.nodes[i].memory / (1 + i % 3));
+  }
+  for (unsigned i = 0; has_pool && i < resources_; ++i) s_.resources[i].config.is_movable = i != 1;
   draw_colocations();
 }
 

@@ -56,7 +56,8 @@ struct ResourceConfig {
   bool needs_storage = false;          // ordered after the Storage and colocated with it
   bool has_address = false;            // an IPaddr2 is ordered after it and colocated with it
   bool has_optional_orders = false;    // kind=Optional, as `xvm protect --after` writes them
-  std::array<std::uint8_t, 3> even{};  // always 0: no padding
+  bool is_movable = false;             // it needs its memory in the second pool too
+  std::array<std::uint8_t, 2> even{};  // always 0: no padding
 
   friend constexpr bool operator==(const ResourceConfig&, const ResourceConfig&) = default;
 };
@@ -174,7 +175,10 @@ enum class NodeState : std::uint8_t { down, joining, online };
 
 inline constexpr std::uint8_t no_side = 0xff;
 struct Node {
-  std::uint16_t memory = 0;  // capacity
+  std::uint16_t memory = 0;          // capacity
+  std::uint16_t movable_memory = 0;  // a second pool, without the memory of unmanaged guests
+  bool has_movable_memory = false;   // Pacemaker takes a missing amount for 0
+  std::uint8_t even = 0;             // always 0: no padding
   NodeState state = NodeState::down;
   std::uint8_t side = no_side;
   std::uint8_t parted_to = 0;     // the side that it will be on when the token is over

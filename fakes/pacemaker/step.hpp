@@ -131,6 +131,7 @@ struct Assignment {
   std::array<bool, max_resources> merging{};    // ... and of wishes
   std::array<std::uint16_t, max_nodes> count{};
   std::array<std::int32_t, max_nodes> memory_left{};
+  std::array<std::int32_t, max_nodes> movable_left{};
   NodeSet available = {};
   NodeSet clean = {};
   NodeSet storage = {};  // where it shall run

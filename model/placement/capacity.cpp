@@ -10,8 +10,6 @@
 namespace xvm::placement {
 namespace {
 
-constexpr const char* movable_prefix = "movable-";
-
 bool is_ours(const std::string& name) {
   return name == memory_name || name == all_memory_name || name.starts_with(huge_pages_prefix);
 }

@@ -17,6 +17,8 @@ inline constexpr const char* memory_name = "xvm-memory";
 inline constexpr const char* huge_pages_prefix = "xvm-hugepages-";  // before their size in KiB
 // Only while some node makes huge pages on demand, which then compete with its ordinary memory.
 inline constexpr const char* all_memory_name = "xvm-all-memory";
+// Before the name of a pool: the same without the memory of unmanaged guests.
+inline constexpr const char* movable_prefix = "movable-";
 inline constexpr const char* overcommit_option = "xvm-memory-overcommit";
 inline constexpr const char* reserve_option = "xvm-memory-reserve";
 inline constexpr const char* strategy_option = "placement-strategy";

@@ -20,6 +20,7 @@ set(behind_flaws
   model/node/heartbeat.cpp=note_heartbeat
   model/node/permission.cpp=refusal_in_adoption,may_start_with_host
   model/node/stop_refusal.cpp=refuses_stop
+  model/placement/overfill.cpp=judge_departure
   fakes/node/migration.cpp=advance
   sim/definitions/stores.cpp=save_before_undefine,wake_watcher
   sim/world/stop_refusal.cpp=on_fail_of_refusal)

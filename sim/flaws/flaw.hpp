@@ -111,6 +111,7 @@ enum class Flaw : std::uint8_t {
   monitor_sleeps_on_lease,
   wanted_stop_refused,
   own_on_fail_ignored,
+  full_target_ignored,
   // what is measured
   busy_guest_is_hung,
   hang_never_noticed,

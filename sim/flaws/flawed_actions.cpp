@@ -2,7 +2,10 @@
 // what was observed.
 #include "model/jobs/lease.hpp"
 #include "model/node/stop_refusal.hpp"
+#include "model/placement/overfill.hpp"
 #include "sim/flaws/flaw.hpp"
+
+#include <utility>
 
 namespace xvm::jobs {
 
@@ -27,3 +30,14 @@ bool refuses_stop(const StopOrder& o) {
 }
 
 }  // namespace xvm::node
+
+namespace xvm::placement {
+
+DepartureMove sound_judge_departure(const Capacity& capacity, Departure departure);
+
+DepartureMove judge_departure(const Capacity& capacity, Departure departure) {
+  if (planted(sim::Flaw::full_target_ignored)) departure.places.clear();
+  return sound_judge_departure(capacity, std::move(departure));
+}
+
+}  // namespace xvm::placement

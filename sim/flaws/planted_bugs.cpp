@@ -456,6 +456,8 @@ constexpr std::array bugs{
         {.scenario = {"expect web booted", "service/a-demanded-restart-is-not-refused.scn"}}),
     bug(F::own_on_fail_ignored, "R23", "refuses a stop whose on-fail it cannot set, and is fenced",
         {.scenario = {s11, "service/a-stop-that-would-fence-is-not-refused.scn"}}),
+    bug(F::full_target_ignored, "R28", "migrates a guest to a node that another has yet to leave",
+        {.scenario = {"expect never", "service/a-migration-waits-for-capacity.scn"}}),
     bug(F::busy_guest_is_hung, "R2", "takes a guest for hung that is too busy to answer",
         {.scenario = {"S17-taken-for-hung", "health/a-busy-guest-is-not-hung.scn"}}),
     bug(F::hang_never_noticed, "R21", "leaves a guest alone whose kernel has locked up",

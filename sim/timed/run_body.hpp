@@ -154,6 +154,7 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::unknown_grace_over: return now_us_ + 180 * second;
     case Kind::turn: return turn_due_us(c);
     case Kind::pulse_look: return pulse_due_us(c);
+    case Kind::room_look: return now_us_ + latency_.between(100 * ms, second);
     case Kind::reservation_expires: return now_us_ + jobs::reservation_wait_s * second;
     case Kind::progress_look: return now_us_ + copies_[c.domain].look_every_us();
     // No dice: the watcher must not shift the latencies that a saved scenario draws.

@@ -38,6 +38,9 @@ Timing Course<W>::measure(Choice& c) {
       c.detail = told(look.verdict);
       return look.timing;
     }
+    case Kind::room_look:
+      if (!at.run().waited) queued_us_[c.domain][index(c.node)] = now_us_;
+      break;
     case Kind::heartbeat_missed:
       c.detail = heartbeats_.is_missed(world_, c.node, now_us_ / second) ? 0 : 1;
       break;

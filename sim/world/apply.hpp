@@ -10,6 +10,7 @@
 #include "sim/world/choice.hpp"
 #include "sim/world/cluster.hpp"
 #include "sim/world/controller.hpp"
+#include "sim/world/departure.hpp"
 #include "sim/world/judge.hpp"
 #include "sim/world/landing.hpp"
 #include "sim/world/restart_demand.hpp"
@@ -204,6 +205,7 @@ struct Applier {
       case Kind::progress_look: return look_at_progress();
       case Kind::resumes_fail: d().places[index(c.node)].resumes_fail = c.detail != 0; return;
       case Kind::storage_outage: return lose_storage();
+      case Kind::room_look: return look_for_room(at());
       case Kind::reservation_expires: return expire_reservation(w, c.node, s);
       case Kind::restart_demanded: return demand_restart(at(), static_cast<Demand>(c.detail), s);
       case Kind::register_again: return register_again(w, c.domain, c.node);

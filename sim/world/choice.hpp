@@ -47,7 +47,7 @@ static_assert(sizeof(Choice) == 8 && std::has_unique_object_representations_v<Ch
 constexpr bool is_of_same_run(const Choice& a, const Choice& b) {
   return a.node == b.node && a.probe == b.probe &&
          (a.kind <= Kind::tell_end || a.kind == Kind::backup_look || a.kind == Kind::pulse_look ||
-          a.kind == Kind::progress_look);
+          a.kind == Kind::progress_look || a.kind == Kind::room_look);
 }
 
 // What an administrator does, or time, to put something right that is broken.

@@ -91,8 +91,9 @@ struct Lister {
     switch (at.run().life) {
       case Life::none: return;
       case Life::launched:
-        if (runs_methods(w, at.node)) push(Kind::begin, at.node, at.probe, 0, 0, method);
-        return;
+        if (!runs_methods(w, at.node)) return;
+        return push(at.run().awaits_room ? Kind::room_look : Kind::begin, at.node, at.probe, 0, 0,
+                    method);
       case Life::running: return running_choices(at);
       case Life::ended:
         if (runs_methods(w, at.node)) push(Kind::tell_end, at.node, at.probe, 0, 0, method);

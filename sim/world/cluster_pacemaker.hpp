@@ -7,6 +7,7 @@
 
 #include "fakes/pacemaker/step.hpp"
 #include "model/node/membership.hpp"
+#include "sim/world/capacity_view.hpp"
 #include "sim/world/hold_harm.hpp"
 #include "sim/world/methods.hpp"
 #include "sim/world/new_hold.hpp"
@@ -148,7 +149,11 @@ struct PacemakerActions {
     if (!is_probe(a.op) && action_waits(action_view(w, there.domain, a.node, a.op))) {
       there.place().queue.method = a.op;
     } else {
+      const bool has_job = lease_on(w, there.domain, a.node).in_force() != jobs::Lease::none;
       launch_action(there, a.op);
+      there.run().awaits_room =
+          a.op == pacemaker::Op::migrate_to && !has_job && has_timed_service(w) &&
+          w.pacemaker.cluster.placement != pacemaker::PlacementStrategy::by_count;
     }
     if (w.has_service && a.op == pacemaker::Op::migrate_to)
       note_news(w, a.node, News::attention, s.deeds);
@@ -360,6 +365,7 @@ bool take_hold(W& w, const NewHold& hold, Scratch& s) {
         judged.pin == NodeId::none ? node::Constraint::none : node::Constraint::temporary;
   }
   write_holds(w, holds);
+  reserve_capacity(w, side, hold.domain, hold.home);
   s.deeds.touch_all();
   tell(w, pacemaker::Reconfigured{}, s);
   return true;

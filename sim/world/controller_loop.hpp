@@ -130,8 +130,7 @@ void keep_decision(W& w, NodeId n, const jobs::Configuration& next) {
     w.controls[d].nodes[index(n)].job.decided = next.resources[d];
     loop.was_enabled[d] = w.pacemaker.resources[d].enabled;
   }
-  for (const placement::Attribute& edit : next.edits.attributes)
-    w.jobs[index(n)].decided_amounts[std::stoul(edit.owner)] = amount_of(edit);
+  keep_amounts(w, n, next.edits);
   for (const auto& [position, hold] : next.holds) {
     loop.changes_hold[position] = true;
     loop.holds[position] = hold;
@@ -232,10 +231,7 @@ void commit_decision(W& w, NodeId n, Scratch& s) {
   for (std::size_t i = 0; i < loop.holds.size(); ++i) {
     if (loop.changes_hold[i]) next.holds.push_back({i, loop.holds[i]});
   }
-  for (unsigned i = 0; i < w.node_count; ++i) {
-    if (const unsigned amount = w.jobs[index(n)].decided_amounts[i]; amount != 0)
-      next.edits.attributes.push_back(edit_of_amount(i, amount));
-  }
+  next.edits = decided_amounts(w, n);
   drop_decision(w, n);
   loop.has_committed = is_current;
   if (!is_current) return;

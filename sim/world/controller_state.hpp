@@ -60,6 +60,8 @@ struct LoopOnNode {
   std::array<bool, 2 * Domains + 1> changes_hold{};
   std::array<node::Hold, 2 * Domains + 1> holds{};
   std::array<bool, Domains> was_enabled{};
+  std::array<bool, Domains> is_movable{};
+  bool changes_amounts = false;
   friend constexpr bool operator==(const LoopOnNode&, const LoopOnNode&) = default;
 };
 

@@ -162,7 +162,8 @@ void drop_decision(W& w, NodeId n) {
   auto& loop = w.loops[index(n)];
   loop.changes_hold = {};
   loop.holds = {};
-  loop.was_enabled = {};
+  loop.was_enabled = loop.is_movable = {};
+  loop.changes_amounts = false;
   loop.news = News::configuration;
   for (auto& control : w.controls) control.nodes[index(n)].job.decided = {};
 }

@@ -13,8 +13,7 @@ namespace xvm::sim {
 
 template <class State>
 void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
-  for (const placement::Attribute& edit : next.edits.attributes)
-    p.nodes[std::stoul(edit.owner)].memory = amount_of(edit);
+  write_amounts(p, next.edits);
   p.storage.reserved = {};
   for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
     p.nodes[index(n)].standby = next.nodes[index(n)].is_in_standby;

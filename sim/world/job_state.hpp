@@ -72,13 +72,21 @@ struct HostGoingDown {
   friend constexpr bool operator==(const HostGoingDown&, const HostGoingDown&) = default;
 };
 
+// Of a node's memory.
+struct DecidedAmounts {
+  std::uint16_t memory = 0;
+  std::uint16_t movable = 0;
+  std::uint16_t has_movable = 0;
+  friend constexpr bool operator==(const DecidedAmounts&, const DecidedAmounts&) = default;
+};
+
 template <unsigned Nodes>
 struct JobsOnNode {
   jobs::Drain drain{};
   HostGoingDown<Nodes> host{};
   std::array<jobs::NodeSettings, Nodes> decided{};
   std::array<jobs::RequestId, Nodes> ended_drains{};
-  std::array<std::uint16_t, Nodes> decided_amounts{};  // of memory; 0: as it is
+  std::array<DecidedAmounts, Nodes> decided_amounts{};
   bool has_decided = false;
   bool is_uplink_down = false;
   bool lacks_memory = false;     // a guest that is not protected has taken it

@@ -136,6 +136,7 @@ enum class Kind : std::uint8_t {
   resumes_fail,         // fault: node; detail 0: no longer
   storage_outage,       // fault: the storage of a domain hangs on all nodes
   host_look,            // of the units that stop with their host (sim/world/host_shutdown.hpp)
+  room_look,            // of a migrate_to, at its target (sim/world/departure.hpp)
   reservation_expires,  // node; listed with the first domain
   restart_demanded,     // fault: node; detail: Demand (sim/world/restart_demand.hpp)
 };

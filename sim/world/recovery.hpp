@@ -374,12 +374,29 @@ NoRecovery why_offline(const W& w, unsigned domain) {
     for (unsigned n = 0; n < w.node_count; ++n) {
       if (!w.jobs[n].lacks_memory)
         real.nodes[n].memory = std::max(p.nodes[n].memory, w.node_memory);
+      real.nodes[n].movable_memory = real.nodes[n].memory;
     }
-    const auto has_node = [domain](const auto& cluster) {
-      return pacemaker::plan_for(cluster, 0, resource_at(domain)).chosen != NodeId::none;
+    // An unmanaged guest keeps its memory.
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      real.resources[d].config.is_movable = p.resources[d].managed;
+      if (p.resources[d].managed) continue;
+      for (const NodeId n : pacemaker::status_of(p, 0, resource_at(d)).active) {
+        std::uint16_t& left = real.nodes[index(n)].movable_memory;
+        left -= std::min(left, p.resources[d].config.memory);
+      }
+    }
+    const auto has_node = [](const auto& cluster, unsigned d) {
+      return pacemaker::plan_for(cluster, 0, resource_at(d)).chosen != NodeId::none;
     };
-    if (has_node(real)) return NoRecovery::none;
-    if (has_node(roomy)) return NoRecovery::no_room;
+    // To start it in the place of a running guest that does not rank lower would gain nothing.
+    bool displaces = false;
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      displaces |= p.resources[d].config.priority >= resource.config.priority &&
+                   !pacemaker::status_of(p, 0, resource_at(d)).active.empty() && has_node(p, d) &&
+                   !has_node(real, d);
+    }
+    if (has_node(real, domain)) return displaces ? NoRecovery::no_room : NoRecovery::none;
+    if (has_node(roomy, domain)) return NoRecovery::no_room;
   }
   // Pacemaker also goes by what failed of those that must be with it, or apart from it.
   const bool is_placed = p.plans[0][domain].chosen != NodeId::none || !is_colocated(w, domain);

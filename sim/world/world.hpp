@@ -182,6 +182,7 @@ struct RunOf {
   bool waited = false;            // for the lock, before it began
   bool doubts_life = false;       // a stop whose guest was found hung has yet to ask it again
   bool has_aborted_copy = false;  // by its progress
+  bool awaits_room = false;       // a migrate_to, before it begins (sim/world/departure.hpp)
   // Of a start that waits for ADMIN.
   bool awaits_admin = false;            // its machine has not begun, or has finished
   bool gave_up_call = false;            // since its machine began
