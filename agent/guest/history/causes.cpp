@@ -59,6 +59,16 @@ bool is_effect_of(const std::string& verb, const HistoryRecord& action) {
   return verb != "stop" && verb != "restart" && verb != "shutdown" && verb != "protect";
 }
 
+// A command may have waited for a migration that was under way. A stop can change hands.
+bool was_requested(const std::map<std::string, std::uint64_t>& requested,
+                   const HistoryRecord& action) {
+  const auto found = requested.find(action.resource);
+  const bool is_migration = action.type != EventType::started && action.type != EventType::stopped;
+  const std::uint64_t began_ms = action.since_ms == 0 ? action.at_ms : action.since_ms;
+  return found != requested.end() &&
+         (!is_migration || found->second <= began_ms + noticed_within_ms);
+}
+
 // Nothing else tells that the job of a command that did not wait, or was killed, has ended.
 bool ends_job_of(const HistoryRecord& command, const HistoryRecord& event) {
   if (!has_word(command, event.resource) && !has_word(command, event.guest)) return false;
@@ -109,7 +119,7 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     const std::string& verb = command.record->words.front();
     if (r.type == EventType::requested) {
       if (!command.requested) command.requested.emplace();
-      command.requested->insert(r.words.begin(), r.words.end());
+      for (const std::string& guest : r.words) command.requested->try_emplace(guest, r.at_ms);
     }
     const bool went_well = r.type == EventType::command_succeeded;
     if (!went_well && r.type != EventType::command_failed) continue;
@@ -131,7 +141,7 @@ const HistoryRecord* Causes::command_for(const HistoryRecord& action) {
                                  command->until_ms == typed_at(*command) + longest_command_ms;
     if (is_open_undrain && drained_from_[action.resource] != action.subject) continue;
     const bool is_requested = command->requested
-                                  ? command->requested->contains(action.resource) &&
+                                  ? was_requested(*command->requested, action) &&
                                         is_effect_of(command->record->words.front(), action)
                                   : asks_for(*command->record, action);
     if (command->until_ms >= action.since_ms && is_requested &&

@@ -37,7 +37,7 @@ class Causes {
     const HistoryRecord* record = nullptr;
     std::uint64_t until_ms = 0;  // when it can no longer begin an action
     // Nothing: it goes by its words, like all commands of version 1.2.0.
-    std::optional<std::set<std::string>> requested{};
+    std::optional<std::map<std::string, std::uint64_t>> requested{};  // since when, by guest
     std::set<std::pair<std::string, EventType>> explained{};
   };
 

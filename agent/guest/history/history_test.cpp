@@ -176,6 +176,22 @@ TEST_F(Story, BlamesOnlyTheCommandThatHasRequestedTheGuest) {
               ElementsAre("stopped on n1: root typed xvm restart 100 --reason patched on n2"));
 }
 
+TEST_F(Story, BlamesNoCommandThatHasOnlyWaitedForTheMigration) {
+  const auto request = [this](std::uint64_t typed_s, std::uint64_t at_s) {
+    HistoryRecord& r = of_node(requested, at_s, "n2");
+    r.since_ms = typed_s * 1'000;
+    r.words = {"web"};
+  };
+  type({"drain", "n1"}, 100, command_succeeded, 240);
+  request(100, 101);
+  type({"maintenance", "web", "on"}, 110, command_succeeded, 235);
+  request(110, 233);
+  HistoryRecord& move = web(migrated, 230, "n1");
+  move.subject = "n2";
+  move.since_ms = 102'000;
+  EXPECT_THAT(told(), ElementsAre(HasSubstr("typed xvm drain n1")));
+}
+
 TEST_F(Story, BlamesNoStopCommandAfterWhichTheGuestWasStarted) {
   type({"stop", "www", "--no-wait"}, 100, command_succeeded, 101);
   fence("n2", 110);
