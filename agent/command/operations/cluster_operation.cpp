@@ -22,6 +22,14 @@ std::string state_word(const CrmResource& resource) {
   return resource.failed ? "failed" : "running";
 }
 
+// Pacemaker alone would leave the guest off, held, or running.
+bool needs_controller(const jobs::Change& change, const jobs::PlannedChange& plan) {
+  using jobs::Command;
+  return change.command == Command::restart || change.command == Command::migrate ||
+         (change.command == Command::stop && change.is_forced &&
+          plan.submission == jobs::Submission::queued);
+}
+
 }  // namespace
 
 ClusterOperation::ClusterOperation(OperationOrder order)
@@ -31,7 +39,7 @@ ClusterOperation::ClusterOperation(OperationOrder order)
 
 std::string ClusterOperation::try_read() {
   std::string error = controller_.read();
-  if (error.empty() && !order_.is_dry_run) has_committed_ = controller_.look();
+  if (error.empty() && !order_.is_dry_run && may_stand_in_) has_committed_ = controller_.look();
   return error;
 }
 
@@ -115,6 +123,7 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
     if (std::string refusal = make_plan(change, guests, node, review); !refusal.empty())
       return {.refusal = std::move(refusal)};
     if (order_.is_dry_run) return {};
+    may_stand_in_ = true;
     NextCib next = snapshot().change_to(plan_.next);
     writes |= !next.configuration.empty();
     if (plan_.submission != jobs::Submission::later) return next;
@@ -143,7 +152,10 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
   });
   if (!order_.is_dry_run && !requested_.empty()) note_requested(requested_);
   if (order_.is_dry_run) outcome.summary = "Dry run: nothing was changed.";
-  return !order_.is_dry_run && !order_.does_not_wait;
+  if (order_.is_dry_run || !order_.does_not_wait) return !order_.is_dry_run;
+  if (!needs_controller(change, plan_) || !needs_stand_in(snapshot())) return false;
+  order_.tell("no node runs the service ha-xvm, so this command has to wait");
+  return true;
 }
 
 bool ClusterOperation::configure(const Editor& editor, const Review& review) {
@@ -223,6 +235,7 @@ void ClusterOperation::pause() {
 
 bool ClusterOperation::follow(const ResourceNames& resources,
                               const std::function<bool()>& is_over) {
+  may_stand_in_ = true;
   next_progress_ = in_seconds(resources.size() > 1 ? 5 : 1);
   for (const Deadline is_slow_from = in_seconds(45);; pause()) {
     const std::string trouble = try_read();

@@ -127,6 +127,8 @@ class ClusterOperation {
   Deadline deadline_;
   NodeController controller_;
   bool has_committed_ = false;  // the controller, since the last reading
+  // Not before the command has planned: it may overrule what an earlier one has left.
+  bool may_stand_in_ = false;
   Editor editor_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;

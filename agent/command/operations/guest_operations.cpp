@@ -25,12 +25,6 @@ std::string unmanaged_problem(const std::string& resource) {
 
 bool is_left_alone(const GuestStatus& s) { return !s.is_managed && !is_set_by_us(s.hold); }
 
-// If no node has a service, only this command would destroy it.
-bool follows_anyway(const ClusterOperation& operation, const OperationOrder& order) {
-  return order.is_forced && !order.is_dry_run &&
-         operation.submission() == jobs::Submission::queued && operation.outcome.error.empty();
-}
-
 void clear_failures(const CibSnapshot& s, const CrmStatus& now, const std::string& resource,
                     const CrmClient& crm) {
   const auto r = s.find(resource);
@@ -144,8 +138,7 @@ Outcome start_guests(const ResourceNames& named, const OperationOrder& order) {
 Outcome stop_guests(const ResourceNames& named, const OperationOrder& order) {
   ClusterOperation operation(order);
   const bool waits =
-      operation.apply({.command = Command::stop, .is_forced = order.is_forced}, named) ||
-      follows_anyway(operation, order);
+      operation.apply({.command = Command::stop, .is_forced = order.is_forced}, named);
   ResourceNames guests = operation.planned_guests();
   if (named.empty() && operation.outcome.error.empty())
     std::ranges::copy(warn_of_other_agents(operation), std::back_inserter(guests));
@@ -173,7 +166,7 @@ Outcome restart_guest(const std::string& resource, const std::string& target,
       {.command = Command::restart, .consent = order.consent, .is_forced = order.is_forced},
       {resource}, target,
       [&] { return target.empty() ? refusal_of_growth(operation, resource, order) : ""; });
-  if (waits || follows_anyway(operation, order)) {
+  if (waits) {
     operation.settle({resource});
     report_running(operation, resource);
   }

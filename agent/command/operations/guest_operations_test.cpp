@@ -55,6 +55,22 @@ TEST_F(GuestOperation, ChangesNothingInADryRunOrForAnUnmanagedGuest) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("target-role")));
 }
 
+TEST_F(GuestOperation, WaitsForARestartThatNoServiceWouldFinish) {
+  order.does_not_wait = true;
+  EXPECT_EQ(to_text(restart_guest("web-rs", "", order)), "web-rs: running on n1\n");
+}
+
+TEST_F(GuestOperation, BootsNoGuestForARestartThatItsStopOverrules) {
+  ClusterOperation killed(order);
+  ASSERT_TRUE(killed.apply({.command = jobs::Command::restart}, {"web-rs"}));
+  cluster.run("./happen -S");
+  const std::string last_stop = R"(grep 'operation_key="web-rs_stop_0"' cib)";
+  const std::string before = cluster.run(last_stop);
+  ASSERT_THAT(before, HasSubstr("call-id"));
+  EXPECT_EQ(to_text(stop_guests({"web-rs"}, order)), "web-rs: stopped\n");
+  EXPECT_EQ(cluster.run(last_stop), before);
+}
+
 TEST_F(GuestOperation, LeavesNothingOfARestartOrOfMaintenance) {
   const std::string before = cluster.configuration();
   EXPECT_EQ(to_text(restart_guest("web-rs", "", order)), "web-rs: running on n1\n");

@@ -318,7 +318,7 @@ Outcome submit_migration(const SwitchOrder& order, bool is_dry_run) {
                                     if (order.warn) order.warn(line);
                                   },
                               .find_storage_losses = order.find_storage_losses});
-  (void)submit_move(operation, order, p);
+  if (submit_move(operation, order, p)) operation.settle(operation.planned_guests());
   return operation.outcome;
 }
 
