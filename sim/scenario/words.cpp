@@ -291,8 +291,8 @@ constexpr std::array deeds{
     DeedRow{resumes_work, "resumes of DOMAIN on NODE work", "... and no longer", both, is(Kind::resumes_fail, 0), nothing, simulated},
     DeedRow{storage_outage, "storage of DOMAIN hangs everywhere", "it is late on every node, until it is ready there", both, is(Kind::storage_outage), nothing, simulated},
     DeedRow{shut_down_host, "shut down NODE", "`systemctl poweroff`: it is off after its guests, or after 30 minutes", pacemaker, is(Kind::job_command, JobCommand::power_off), nothing, simulated},
-    DeedRow{fail_by_hand, "fail DOMAIN on NODE", "`crm_resource --fail`; void unless it is monitored there and no action runs", pacemaker, is(Kind::restart_demanded, Demand::failed_by_hand), nothing, simulated},
-    DeedRow{change_parameter, "change parameter of DOMAIN on NODE", "one that needs a restart; void in the same cases", pacemaker, is(Kind::restart_demanded, Demand::changed_parameter), nothing, simulated},
+    DeedRow{fail_by_hand, "fail DOMAIN on NODE", "`crm_resource --fail`; void unless it is at rest there", pacemaker, is(Kind::restart_demanded, Demand::failed_by_hand), nothing, simulated},
+    DeedRow{change_parameter, "change parameter of DOMAIN on NODE", "one that needs a restart; void likewise", pacemaker, is(Kind::restart_demanded, Demand::changed_parameter), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on
