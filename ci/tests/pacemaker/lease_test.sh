@@ -120,7 +120,7 @@ an_adoption_knows_of_a_slow_pacemaker() {
   restore_tool n1 crm_mon
   local journal
   journal=$(on n1 journalctl --since -2min)
-  grep 'SC\[xvm,.*web,start\]' <<<"$journal"
+  grep -F 'guest(web,start)' <<<"$journal"
   fails grep 'no cluster found' <<<"$journal"
   is_settled
 }
