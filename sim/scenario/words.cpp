@@ -258,7 +258,7 @@ constexpr std::array deeds{
     DeedRow{xvm_migrate, "xvm migrate DOMAIN to NODE", "the command begins on the first node where the service runs", pacemaker, is(Kind::xvm_migrate), nothing, simulated},
     DeedRow{xvm_cancel, "xvm cancel migration of DOMAIN", "`xvm migrate --cancel` begins there, in place of an `xvm migrate` that still waits", pacemaker, is(Kind::xvm_cancel), nothing, simulated},
     DeedRow{xvm_restart, "xvm restart DOMAIN", "the command begins there", pacemaker, is(Kind::xvm_restart), nothing, simulated},
-    DeedRow{xvm_restart_on, "xvm restart DOMAIN on NODE", "`xvm migrate --allow-reboot`, without a job", pacemaker, is(Kind::xvm_restart), nothing, simulated},
+    DeedRow{xvm_restart_on, "xvm restart DOMAIN on NODE", "... and boots it on that node", pacemaker, is(Kind::xvm_restart), nothing, simulated},
     DeedRow{kill_xvm, "kill xvm of DOMAIN", "SIGKILL to that command", pacemaker, is(Kind::kill_command), nothing, simulated},
     DeedRow{autostart, "virsh autostart DOMAIN on NODE", "the host is to start it at its next boot, as libvirt-guests would too", pacemaker, is(Kind::autostart), nothing, simulated},
     DeedRow{kill_service, "kill ha-xvm on NODE", "SIGKILL to the service and its methods; systemd restarts it after 10 s", pacemaker, is(Kind::kill_service), nothing, simulated},
