@@ -41,7 +41,7 @@ TEST(MigrationSlots, LetTheNextGoWhenOneIsGivenBack) {
 }
 
 TEST(MigrationSlots, LetAGuestGoWhereNoLockCanBeMade) {
-  const MigrationSlot slot = MigrationSlots("/nonexistent", 2).take(0);
+  const MigrationSlot slot = MigrationSlots("/proc/none", 2).take(0);
   EXPECT_TRUE(slot.may_go);
   EXPECT_NE(slot.remark.find("migrating without a slot"), std::string::npos) << slot.remark;
 }

@@ -27,13 +27,13 @@ TEST_F(NodeProbeOnTheTestDriver, TellsMissingFromIncomplete) {
   EXPECT_EQ(shortfall({Kind::numa_nodes, "1-2"}), Shortfall::missing);
   EXPECT_EQ(shortfall({Kind::cpus, "900"}), Shortfall::missing);
   EXPECT_EQ(shortfall({Kind::cpus, "0,900"}), Shortfall::unknown);
-  EXPECT_EQ(shortfall({Kind::file, "/nonexistent", "/etc/passwd"}), Shortfall::none);
+  EXPECT_EQ(shortfall({Kind::file, "/proc/none", "/etc/passwd"}), Shortfall::none);
   EXPECT_EQ(shortfall({Kind::file, "/etc/passwd"}, "peer"), Shortfall::none);
 }
 
 TEST_F(NodeProbeOnTheTestDriver, WhatTheDriverCannotTellIsUnknown) {
   EXPECT_EQ(shortfall({HostNeed::Kind::filter, "clean-traffic"}), Shortfall::unknown);
-  EXPECT_EQ(shortfall({.name = "/nonexistent", .weight = HostNeed::Weight::doubtful}),
+  EXPECT_EQ(shortfall({.name = "/proc/none", .weight = HostNeed::Weight::doubtful}),
             Shortfall::unknown);
 }
 

@@ -62,6 +62,7 @@ a_failed_test_counts() {
   echo 1 >t2.code
   ends 1 ./run run_steps logs
   row 'not run +last'
+  grep '^failed: t2 (of 3): ' said
   last_line_is '2 passed, 1 failed'
 }
 

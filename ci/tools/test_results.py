@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Adds up what ctest and GoogleTest wrote about one run; names what was skipped, with the reason.
+"""Adds up what ctest and GoogleTest wrote about one run; names what was skipped or failed, and why.
 
     ci/tools/test_results.py CTEST.xml RESULTS     prints "PASSED FAILED SKIPPED" last
 
@@ -28,6 +28,12 @@ def reason(case: xml.Element) -> str:
     return said[0] if said else "no reason given"
 
 
+def complaint(case: xml.Element) -> str:
+    """The beginning of the first failure's message, on one line."""
+    message = case.find("failure").get("message", "")  # type: ignore[union-attr]
+    return " ".join(message.split())[:300] or "see the log"
+
+
 def outcome(case: xml.Element) -> str:
     if case.find("failure") is not None:
         return "failed"
@@ -37,12 +43,15 @@ def outcome(case: xml.Element) -> str:
 def main(ctest_file: pathlib.Path, results: pathlib.Path) -> None:
     count = {"passed": 0, "failed": 0, "skipped": 0}
     skipped: dict[str, list[str]] = {}
+    failures: list[str] = []
 
     def add(name: str, case: xml.Element) -> None:
         how = outcome(case)
         count[how] += 1
         if how == "skipped":
             skipped.setdefault(reason(case), []).append(name)
+        if how == "failed":
+            failures.append(f"failed: {name}: {complaint(case)}")
 
     entries = xml.parse(ctest_file).getroot().iter("testcase") if ctest_file.exists() else []
     unchanged = 0
@@ -66,6 +75,8 @@ def main(ctest_file: pathlib.Path, results: pathlib.Path) -> None:
     for why, names in skipped.items():
         more = f" and {len(names) - 1} more" if len(names) > 1 else ""
         print(f"skipped: {names[0]}{more}: {why}")
+    for line in failures:
+        print(line)
     print(count["passed"], count["failed"], count["skipped"])
 
 

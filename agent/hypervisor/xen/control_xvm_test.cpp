@@ -39,7 +39,7 @@ struct ControlXvmOverXl : testing::Test {
   }
   // Without a cluster: nobody tells a node list, so that the node is alone.
   int alone(const std::string& method) const {
-    return t.run(call(method, "/nonexistent") + "; exit $?", "A").code;
+    return t.run(call(method, "/proc/none") + "; exit $?", "A").code;
   }
   void online(const std::string& stop_timeout_s = "120") {
     for (const char* method : {"start", "stop", "probe", "validate", "boot"}) {
