@@ -16,6 +16,7 @@ std::string ClaimMigration::migrate_all() {
   for (const char* kind : {"claim", "guest"}) {
     const CibNames sets = all_of_kind(kind, programs_.configuration);
     if (!sets.status) return {};
+    if (!sets.names.empty()) NodeRecord::note_cib_has_no_records(state_folder_, false);
     for (const std::string& name : sets.names) {
       // An operation of 0.1.0 may still run on a node that has just been upgraded. And a change of
       // the configuration makes Pacemaker plan anew, which can reboot a migrating guest.
@@ -26,6 +27,7 @@ std::string ClaimMigration::migrate_all() {
     }
   }
   is_done_ = true;
+  NodeRecord::note_cib_has_no_records(state_folder_, true);
   return has_migrated ? "migrated the claims of ha-xvm 0.1.0 from the CIB to the nodes" : "";
 }
 

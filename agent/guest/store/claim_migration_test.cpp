@@ -85,6 +85,16 @@ TEST_F(ClaimsInCib, MoveToTheNodesUnchanged) {
   EXPECT_EQ(on("n1").newest().text, claim);
 }
 
+TEST_F(ClaimsInCib, AreNotLookedForAfterTheirMigrationUntilTheServiceFindsOne) {
+  upgrade("n3");
+  ASSERT_THAT(service_on("n1").attend(0), HasSubstr("migrated the claims"));
+  ASSERT_EQ(ClusterRecord("claim", "db", path_ + "/cibadmin").link(1, "old").end, LinkEnd::linked);
+  const NodeRecord db("claim", "db", path_ + "/n1", programs("n1"));
+  EXPECT_EQ(db.newest().number, 0U);
+  EXPECT_THAT(service_on("n1").attend(0), HasSubstr("migrated the claims"));
+  EXPECT_EQ(db.newest().text, "old\n");
+}
+
 TEST_F(ClaimsInCib, AreOnlyReadBesideAnOldNode) {
   ClaimMigration service = service_on("n1");
   EXPECT_EQ(service.attend(0), beside_old_node);

@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <charconv>
 #include <chrono>
+#include <filesystem>
 #include <map>
 #include <mutex>
 #include <thread>
@@ -19,6 +20,7 @@ namespace {
 using records::NodeCopy;
 
 constexpr std::string_view records_directory = "/.records";  // no resource can be called so
+constexpr const char* migrated_file = ".migrated";
 
 // Pacemaker 3 prints a backslash before each quote, and 2.1.5 does not. The checksum tells which.
 std::string without_escapes(std::string_view value) {
@@ -159,6 +161,10 @@ NodeRecord::Reading NodeRecord::read() const {
   r.chosen = records::choose_copy(published, parse_copy(stored));
   // Once the copy was written without the flag m, the CIB counts no more: tools restore old ones.
   if (stored == print_copy(r.chosen.copy) || !nodes_with(r.chosen.copy, r.values).empty()) return r;
+  std::error_code missing;
+  if (r.chosen.copy.number == 0 &&
+      std::filesystem::exists(directory_ + "/" + migrated_file, missing))
+    return r;
   const NumberedText set = in_configuration_.newest();
   r.cib = set.status;
   r.is_in_cib = set.status && set.number > 0;
@@ -300,6 +306,15 @@ FileStatus NodeRecord::remove() const {
   write_file(none);
   if (await_copy(attribute_, none, true)) return {};
   return {FileFault::silent, "the cluster did not confirm the removal of " + place()};
+}
+
+void NodeRecord::note_cib_has_no_records(const std::string& state_folder, bool is_so) {
+  const std::string directory = state_folder + std::string(records_directory);
+  (void)make_folder(state_folder);
+  (void)make_folder(directory);
+  const OpenedFolder opened = open_folder(directory);
+  if (!opened.status) return;
+  (void)(is_so ? opened.folder.replace(migrated_file, "") : opened.folder.remove(migrated_file));
 }
 
 std::vector<NamedText> NodeRecord::known_here(std::string_view kind,

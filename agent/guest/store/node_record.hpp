@@ -56,6 +56,9 @@ class NodeRecord {
   // Not ok: the CIB has the series, and a node with 0.1.0 may be using it.
   FileStatus check_not_in_use_in_cib() const;
 
+  // While that is noted, a series that no node has is not looked for in the CIB. Each query costs
+  // pacemaker-based a copy of the whole CIB, and every probe of a new guest would make several.
+  static void note_cib_has_no_records(const std::string& state_folder, bool is_so);
   // What this node has on its disk.
   static std::vector<NamedText> known_here(std::string_view kind, const std::string& state_folder);
 
