@@ -23,6 +23,20 @@ ListedJob with_request(ListedJob job, const std::string& stored, std::uint64_t i
   return job;
 }
 
+// Those that no job or request stands for, such as a move by pcs.
+void add_migrations_of_pacemaker(pugi::xml_node cib, JobList& list) {
+  for (const pugi::xpath_node& found : cib.select_nodes(
+           "status/node_state[@join='member' or @remote_node='true']/lrm/*/*[@provider='ha-xvm']/"
+           "lrm_rsc_op[@operation='migrate_to'][@op-status='-1']")) {
+    const pugi::xml_node action = found.node();
+    const std::string resource = action.parent().attribute("id").value();
+    if (std::ranges::count(list.jobs, resource, &ListedJob::resource) != 0) continue;
+    list.jobs.push_back({0, resource, "migrate", "by-pacemaker",
+                         action.attribute("migrate_source").value(),
+                         action.attribute("migrate_target").value()});
+  }
+}
+
 }  // namespace
 
 JobList list_jobs(pugi::xml_node configuration) {
@@ -59,14 +73,15 @@ JobList list_jobs(pugi::xml_node configuration) {
                                      mark.requester, request.id));
   }
   std::ranges::stable_sort(list.jobs, {}, &ListedJob::id);
+  add_migrations_of_pacemaker(configuration.parent(), list);
   return list;
 }
 
 std::optional<JobList> ask_jobs(const CrmClient& crm) {
-  const CommandRun answer = crm.cib().query("configuration");
+  const CommandRun answer = crm.cib().query();
   pugi::xml_document document;
   if (!answer.succeeded() || !document.load_string(answer.output.c_str())) return std::nullopt;
-  return list_jobs(document.child("configuration"));
+  return list_jobs(document.child("cib").child("configuration"));
 }
 
 std::string to_text(const JobList& list) {

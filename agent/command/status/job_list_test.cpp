@@ -39,5 +39,18 @@ TEST(JobList, HasEachOpenRequestOnce) {
   EXPECT_THAT(to_text(list), testing::ContainsRegex("9 +db +cancel +requested +n1 +n2 .*by root"));
 }
 
+TEST(JobList, HasAMigrationThatPacemakerRunsByItself) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<cib><configuration/><status><node_state join="member"><lrm>
+    <lrm_resources><lrm_resource id="web" provider="ha-xvm">
+      <lrm_rsc_op operation="migrate_to" op-status="-1" migrate_source="n1" migrate_target="n2"/>
+    </lrm_resource><lrm_resource id="db" provider="ha-xvm">
+      <lrm_rsc_op operation="migrate_to" op-status="0" migrate_source="n1" migrate_target="n2"/>
+    </lrm_resource></lrm_resources></lrm></node_state></status></cib>)"));
+  const JobList list = list_jobs(cib.child("cib").child("configuration"));
+  EXPECT_EQ(list.jobs.size(), 1U);
+  EXPECT_THAT(to_text(list), testing::ContainsRegex("web +migrate +by-pacemaker +n1 +n2"));
+}
+
 }  // namespace
 }  // namespace xvm::agent
