@@ -94,7 +94,7 @@ Scores own_scores(const Machine& m, const Assignment& a, ResourceId r) {
   Scores scores{};
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     const NodeId n = node_at(i);
-    Score score = resource.config.location[i];
+    Score score = add_scores(resource.config.location[i], resource.fallback == n ? 1 : 0);
     if (resource.preferred == n || resource.job_target == n) score = add_scores(score, infinity);
     if ((resource.bans | resource.job_bans | resource.health_bans).contains(n)) score = -infinity;
     if (!resource.managed) {

@@ -147,6 +147,13 @@ void part_now(Machine& m) {
   }
 }
 
+void end_pending(Machine& m, NodeId n) {
+  if (!m.v.node(n).is_pending) return;
+  m.v.node(n).is_pending = false;
+  abort_transition(m, 0);
+  proceed(m, 0);
+}
+
 }  // namespace
 
 void terminated(Machine& m, NodeId n) {
@@ -155,7 +162,7 @@ void terminated(Machine& m, NodeId n) {
   leave_side(m, n);
   forget_node(m, n);
   lose_companions(m, n);
-  m.v.node(n).unclean = m.v.node(n).has_left = false;
+  m.v.node(n).unclean = m.v.node(n).has_left = m.v.node(n).is_pending = false;
   cancel(m, {TimerName::token, ResourceId::none, n});
   fencing_is_over(m, n);
   for (unsigned side = 0; side < sides; ++side) {
@@ -167,6 +174,7 @@ void terminated(Machine& m, NodeId n) {
 void on_node_lost(Machine& m, NodeId n) {
   Node& node = m.v.node(n);
   m.v.storage->left_mounted = m.v.storage->left_mounted.without(n);
+  end_pending(m, n);
   if (node.side == no_side) return;  // nobody counts it as a member
   node.silent = true;                // its executor is silent too
   for (unsigned i = 0; i < m.v.resource_capacity; ++i) {
@@ -189,6 +197,7 @@ void on_parted(Machine& m, const Parted& e) {
   for (const NodeId n : e.nodes) {
     if (!m.v.has(n)) continue;
     Node& node = m.v.node(n);
+    end_pending(m, n);
     if (node.side != 0) continue;
     node.parted_to = 1;
     arm(m, {TimerName::token, ResourceId::none, n}, detection_ms(*m.v.cluster));
@@ -260,6 +269,7 @@ void on_node_joined(Machine& m, const NodeJoined& e) {
   // Those on the other side do not hear of it, and whatever it runs from now on is unknown to them.
   node.unclean = e.alone ? node.unclean : !m.v.parts[1].members.empty();
   node.silent = node.respawned = node.seen_all = node.shuts_down = node.has_left = false;
+  node.is_pending = false;
   Side& s = m.v.parts[side];
   if (e.alone && s.members.empty()) suspect_the_others(m, side);
   s.members = s.members.with(e.node);
@@ -297,6 +307,7 @@ void end_shutdowns(Machine& m, unsigned side) {
     remember(m, n);
     leave_side(m, n);
     node.has_left = true;
+    node.is_pending = m.v.cluster->keeps_corosync;
     leave_companions(m, n);
     abort_transition(m, side);
   }

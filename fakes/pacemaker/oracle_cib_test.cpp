@@ -100,7 +100,7 @@ struct CibWriter {
     const bool is_up = !x.unclean && !x.has_left;
     const pugi::xml_node state =
         with(add(status, "node_state", id), {{"uname", name},
-                                             {"in_ccm", is_up ? "true" : "false"},
+                                             {"in_ccm", is_up || x.is_pending ? "true" : "false"},
                                              {"crmd", is_up ? "online" : "offline"},
                                              {"join", is_up ? "member" : "down"},
                                              {"expected", x.has_left ? "down" : "member"}});

@@ -95,6 +95,23 @@ TEST_F(Surprise, a_guest_migrates_after_a_partial_migration_but_not_after_a_dang
   EXPECT_THAT(actions(), UnorderedElementsAre("stop r1 n1", "stop r3 n3", "start r3 n2"));
 }
 
+TEST_F(Surprise, a_guest_counts_as_active_on_its_target_after_a_stop_on_its_source_alone) {
+  s.cells[1][0] = {.stop = {5, 5, Result::ok},
+                   .migrate_to = {4, 4, Result::ok, node_at(1)},
+                   .role = Role::stopped};
+  EXPECT_THAT(actions(), IsEmpty());
+  s.resources[1].enabled = false;
+  EXPECT_THAT(actions(), UnorderedElementsAre("stop r1 n2"));
+}
+
+TEST_F(Surprise, a_guest_on_a_node_that_has_left_is_not_recovered_while_corosync_runs_there) {
+  s.nodes[0] = {.has_left = true};
+  s.parts[0].members = s.parts[0].members.without(node_at(0));
+  EXPECT_THAT(actions(), IsSupersetOf({"start r1 n3"}));
+  s.nodes[0].is_pending = true;
+  EXPECT_THAT(actions(), IsEmpty());
+}
+
 TEST_F(Surprise, without_quorum_nothing_stops_that_a_guest_on_a_lost_node_needs) {
   put_on_storage(NodeSet::first(3));
   config(3).after[config(3).order_count++] = resource_at(2);

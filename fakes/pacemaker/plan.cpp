@@ -65,8 +65,17 @@ struct Reader {
     const Cell& c = cell(n);
     const Record& from = cell(target).migrate_from;
     const std::uint32_t order = c.migrate_to.order;
-    if (c.stop.order > order || c.migrate_from.order > order) return;  // the source knows more
+    if (c.migrate_from.order > order) return;  // the source knows more
     const bool received = from.peer == n && from.order > order;
+    // An order can turn the rest of a migration into a stop on the source alone.
+    if (c.stop.order > order) {
+      if (received || !online.contains(target) || cell(target).role != Role::stopped ||
+          target_knows_more(n, target, false))
+        return;
+      s.active = s.active.with(target);
+      s.unreceived = s.unreceived.with(target);
+      return;
+    }
     if (received && from.result == Result::ok) {
       s.dangling = s.dangling.with(n);
       s.active = s.active.without(n);
@@ -104,7 +113,7 @@ Status assess(const Machine& m, unsigned side, ResourceId r) {
   const bool known = !reader.s.active.empty();
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) reader.migration_from(node_at(i));
   Status& s = reader.s;
-  s.assumed = !known && !s.active.empty();
+  s.assumed = !known && !s.active.without(s.unreceived).empty();
   const bool many = s.active.size() > 1 && s.partial_source == NodeId::none;
   if (many && m.v.config(r).multiple_active == MultipleActive::block) s.blocked = true;
   return s;
@@ -134,7 +143,8 @@ NodeSet nodes_to_fence(const Machine& m, unsigned side) {
   for (unsigned i = 0; i < m.v.cluster->node_count; ++i) {
     const NodeId n = node_at(i);
     if (m.v.node(n).unclean && !m.v.parts[side].members.contains(n)) fence = fence.with(n);
-    if (m.v.node(n).has_left && has_managed_resource(m, side, n)) fence = fence.with(n);
+    if (m.v.node(n).has_left && !m.v.node(n).is_pending && has_managed_resource(m, side, n))
+      fence = fence.with(n);
     if (!online.contains(n)) continue;
     for (unsigned k = 0; k < m.v.resource_capacity; ++k) {
       const ResourceId r = resource_at(k);
@@ -204,7 +214,8 @@ struct Planner {
 
   void stay(Plan& p, ResourceId r) const {
     const Cell& cell = m.v.cell(r, p.node);
-    const bool runs = cell.role == Role::started && !cell.monitored;
+    const bool runs =
+        (cell.role == Role::started || status(r).unreceived.contains(p.node)) && !cell.monitored;
     if (runs && m.v.config(r).monitor_interval_s != 0) p.monitor = Progress::wanted;
   }
   // It is on its node and elsewhere, or it failed.

@@ -71,7 +71,8 @@ struct ClusterConfig {
   std::uint16_t migration_limit = 0;   // migrations at once on a node; 0: no limit
   std::uint16_t batch_limit = 0;       // actions at once; 0: no limit. A busy machine gets 1
   NodeSet remote = {};                 // Pacemaker Remote: no vote, no controller, no fencer
-  std::array<std::uint8_t, 2> even{};  // always 0: no padding
+  bool keeps_corosync = false;         // where Pacemaker stops; see Node::is_pending
+  std::uint8_t even = 0;               // always 0: no padding
   std::uint8_t fencing_attempts = 10;  // stonith-max-attempts
   std::uint8_t node_count = 0;         // remote ones too
   NoQuorumPolicy no_quorum_policy = NoQuorumPolicy::stop;
@@ -107,7 +108,8 @@ struct Resource {
   NodeSet job_bans = {};
   NodeSet health_bans = {};
   NodeId job_target = NodeId::none;
-  std::array<std::uint8_t, 3> even{};
+  NodeId fallback = NodeId::none;  // a location constraint of score 1
+  std::array<std::uint8_t, 2> even{};
   friend constexpr bool operator==(const Resource&, const Resource&) = default;
 };
 
@@ -178,7 +180,7 @@ struct Node {
   std::uint16_t memory = 0;          // capacity
   std::uint16_t movable_memory = 0;  // a second pool, without the memory of unmanaged guests
   bool has_movable_memory = false;   // Pacemaker takes a missing amount for 0
-  std::uint8_t even = 0;             // always 0: no padding
+  bool is_pending = false;           // it has left, but Corosync runs there: it is never fenced
   NodeState state = NodeState::down;
   std::uint8_t side = no_side;
   std::uint8_t parted_to = 0;     // the side that it will be on when the token is over

@@ -17,6 +17,7 @@
 // - The monitor of an unmanaged resource whose migration has failed goes to the target; here it
 //   goes to the source. The service refreshes such a resource first.
 // - The connection to a remote node is no resource: it lasts while any cluster node reaches it.
+// - The vote of a pending node.
 // - no-quorum-policy suicide and demote; nodes that fence themselves with sbd.
 #pragma once
 
@@ -110,6 +111,7 @@ struct Status {
   NodeSet failed = {};                   // ... and must be recovered
   NodeSet dangling = {};                 // migrated away, but its remains are to be stopped
   NodeSet forced = {};                   // to be stopped, whatever is known
+  NodeSet unreceived = {};               // active by a migrate_to alone, whose source has stopped
   NodeId partial_source = NodeId::none;  // a migration whose migrate_to alone is done
   NodeId partial_target = NodeId::none;
   NodeId listed_first = NodeId::none;  // of several active nodes, if not the lowest

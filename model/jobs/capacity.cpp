@@ -98,6 +98,16 @@ void keep_capacity(Look& look) {
   memory.capacity_reports = s.memory_reports;
 }
 
+placement::Edits capacity_after(const Snapshot& s, const std::vector<HoldChange>& holds) {
+  if (!s.has_capacity || !s.capacity) return {};
+  CapacityView view = s.capacity();
+  for (const auto& [position, hold] : holds) {
+    if (hold == node::Hold::none && position < view.names.size())
+      view.facts.unmanaged_guests.erase(view.names[position]);
+  }
+  return reserve_unmanaged(view.present, view.facts);
+}
+
 Configuration with_start_despite_rules(const Snapshot& s, Configuration given) {
   for (Resource r = 0; r < s.resources.size(); ++r) {
     if (!s.resources[r].has_optional_rule) continue;

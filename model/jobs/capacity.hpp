@@ -12,4 +12,8 @@ void keep_capacity(Look& look);
 // is full. A pin lets such a guest start all the same, and its stickiness keeps it there.
 Configuration with_start_despite_rules(const Snapshot& s, Configuration given);
 
+// What has to go with that change of the holds. A guest that is managed again must not be sent to a
+// node whose memory another unmanaged guest takes.
+placement::Edits capacity_after(const Snapshot& s, const std::vector<HoldChange>& holds);
+
 }  // namespace xvm::jobs

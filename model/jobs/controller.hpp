@@ -20,7 +20,7 @@
 namespace xvm::jobs {
 
 // How long a guest of a batch that has arrived may wait for others, before Pacemaker is told.
-inline constexpr std::int64_t batch_s = 10;
+inline constexpr std::int64_t batch_s = 20;
 
 // Losing it costs another attempt, never a guest.
 struct JobMemory {

@@ -41,8 +41,10 @@ class DrainStep {
     // While a clone starts or a node is probed, Pacemaker would reboot what can migrate later.
     if (s_.is_busy() && shuts_guest_down(plan)) return;
     // A guest may have been started by hand since the drain began.
-    const bool blocks =
-        is_blocked(plan) || (!drain_.is_for_shutdown && s_.kills_guest(standby, drain_.consent));
+    std::optional<bool> is_unsafe = is_blocked(plan);
+    if (!*is_unsafe && !drain_.is_for_shutdown) is_unsafe = s_.kills_guest(standby, drain_.consent);
+    if (!is_unsafe) return;
+    const bool blocks = *is_unsafe;
     const bool may_go_on = drain_.node_stops() || !blocks;
     if (may_go_on && drain_.stage != DrainStage::shutting_down && queue_shutdowns(plan)) {
       drain_.stage = DrainStage::shutting_down;

@@ -1,5 +1,6 @@
 #include "model/jobs/hold_review.hpp"
 
+#include "model/jobs/capacity.hpp"
 #include "model/node/stop_refusal.hpp"
 
 #include <algorithm>
@@ -217,6 +218,7 @@ class Reviewer {
   Outlook outlook() {
     Configuration released = s_.configuration;
     released.resources[g_.r].released_on = s_.node_of(g_.r);
+    if (s_.has_capacity) released.edits = capacity_after(s_, g_.look.holds.release(g_.r));
     const std::optional<Plan> plan = s_.try_forecast(released);
     if (!plan) return Outlook::moves;
     const Effect& own = (*plan)[g_.r];
@@ -283,6 +285,7 @@ class Reviewer {
   void release(Outlook outlook) {
     next_.holds = g_.look.holds.release(g_.r);
     if (next_.holds.empty()) return repeat_soon(ReviewEnd::busy);
+    next_.edits = capacity_after(s_, next_.holds);
     review_.stage = ReviewStage::releasing;
     if (review_.purpose == HoldPurpose::retry && outlook == Outlook::moves && state_.is_drained)
       pin_alternative();

@@ -191,9 +191,10 @@ class Judgement {
            !is_joined();
   }
 
-  // Each telling costs all nodes a change of the CIB and a transition.
+  // Each telling costs all nodes a change of the CIB and a transition. But a guest's address
+  // follows it only then.
   bool awaits_batch() const {
-    if (!job_.is_batched()) return false;
+    if (!job_.is_batched() || s_.has_followers(r_)) return false;
     const Host& host = step_.host;
     if (local_.memory.arrived_s == 0) local_.memory.arrived_s = host.now_s;
     bool has_more = false;

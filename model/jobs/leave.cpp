@@ -3,6 +3,17 @@
 #include "model/jobs/hold_review.hpp"
 
 namespace xvm::jobs {
+namespace {
+
+// Under its on-fail=block, a later stop that fails would block the guest. Pacemaker then stops the
+// storage on a node that leaves without waiting for any guest.
+bool has_refusal_to_clear(const Snapshot& s, Resource r) {
+  const ResourceState& state = s.resources[r];
+  return state.has_refused && s.is_quorate && state.place != node::Place::lost &&
+         state.place != node::Place::left;
+}
+
+}  // namespace
 
 void prepare_leave(GuestLook& g) {
   using node::HoldPurpose;
@@ -13,7 +24,13 @@ void prepare_leave(GuestLook& g) {
     g.memory.review = {};
   if (!is_set_by_us(g.state.hold) || g.memory.observed_in != g.circumstances())
     g.memory.is_absent = false;
-  if (review.is_open() || !is_set_by_us(g.state.hold) || g.memory.is_absent) return;
+  if (review.is_open()) return;
+  if (!is_set_by_us(g.state.hold) || g.memory.is_absent) {
+    if (has_refusal_to_clear(g.s, g.r) && !g.state.is_pending && !is_last_try &&
+        g.look.is_due(g.memory.refusal_s))
+      begin_review(g, ReviewStage::refusal, HoldPurpose::check);
+    return;
+  }
   node::HeldResource guest{.hold = g.state.hold,
                            .is_here = g.is_here(),
                            .is_nowhere = g.state.place == node::Place::nowhere,
@@ -49,7 +66,9 @@ void judge_leave(Look& look) {
     const GuestMemory& memory = look.host.guests[r].memory;
     const bool may_be_here =
         is_set_by_us(state.hold) && !memory.is_absent && state.kind != ResourceKind::foreign_guest;
-    if (may_be_here || memory.review.is_open() || !look.holds.is_known()) delay = r;
+    if (may_be_here || memory.review.is_open() || has_refusal_to_clear(look.s, r) ||
+        !look.holds.is_known())
+      delay = r;
   }
   if (!delay) delay = look.holds.dependency_left_behind();
   if (!delay || !look.host.leave) return;

@@ -20,6 +20,16 @@ TEST_F(Leave, ClearsARefusalBeforeItReleasesTheGuest) {
   EXPECT_THAT(releases_in(1), testing::SizeIs(1));
 }
 
+TEST_F(Leave, WaitsForARefusalThatHasOutlastedItsHoldOnAnyNode) {
+  guest().nodes = 2;
+  guest().has_refused = true;
+  EXPECT_THAT(times_of(Call::restore_on_fail, 3), testing::Not(IsEmpty()));
+  EXPECT_TRUE(look().delays_leave);
+  guest().has_refused = false;
+  EXPECT_THAT(times_when([](const Decision& d) { return !d.delays_leave; }, 3),
+              testing::Not(IsEmpty()));
+}
+
 TEST_F(Leave, WaitsForAGuestElsewhereOnlyWhileLibvirtShowsACopyHere) {
   hold();
   guest().nodes = 2;

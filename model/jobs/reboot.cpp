@@ -9,18 +9,21 @@
 namespace xvm::jobs {
 namespace {
 
+enum class Restart : std::uint8_t { refused, undecided, planned };
+
 // It is planned and refused as `xvm restart` would be.
-bool restart_on(const Snapshot& s, Configuration& next, Resource guest, Node target,
-                node::Consent consent) {
+Restart restart_on(const Snapshot& s, Configuration& next, Resource guest, Node target,
+                   node::Consent consent) {
   const PlannedChange plan = plan_change(s, {Command::restart, {guest}, target, consent});
-  if (plan.is_refused() || plan.submission == Submission::later || plan.next == s.configuration ||
-      s.kills_guest(plan.goal, consent))
-    return false;
+  if (plan.is_refused() || plan.submission == Submission::later || plan.next == s.configuration)
+    return Restart::refused;
+  const std::optional<bool> kills = s.kills_guest(plan.goal, consent);
+  if (kills.value_or(true)) return kills ? Restart::refused : Restart::undecided;
   next = plan.next;
   // It is still the same request.
   if (const Job& failed = s.configuration.resources[guest].job; failed.exists())
     next.resources[guest].job.id = failed.id;
-  return true;
+  return Restart::planned;
 }
 
 bool has_failed_with_consent(const Snapshot& s, Resource guest, const JobMemory& memory) {
@@ -74,7 +77,8 @@ bool reboot_for_drain(const Snapshot& s, Host& host, Configuration& next, Resour
   const Node target = target_of_reboot(s, guest, job.source, drain.consent, checks);
   if (checks.wanted != no_node) return false;
   // The hypervisors are asked once for each round of migrations.
-  memory.has_no_reboot = target == no_node || !restart_on(s, next, guest, target, drain.consent);
+  memory.has_no_reboot =
+      target == no_node || restart_on(s, next, guest, target, drain.consent) == Restart::refused;
   return !memory.has_no_reboot;
 }
 
@@ -85,7 +89,7 @@ bool queue_reboot(const Snapshot& s, Host& host, Configuration& next) {
     const Job& job = s.configuration.resources[r].job;
     if (!leads(s, host, job) || !has_failed_with_consent(s, r, host.jobs[r].memory)) continue;
     if (host.guests[r].history.was_cancelled ||
-        !restart_on(s, next, r, job.target, {.reboot = true}))
+        restart_on(s, next, r, job.target, {.reboot = true}) == Restart::refused)
       next.resources[r].job = {};
     return true;
   }
@@ -120,7 +124,7 @@ bool reboots_by_request(GuestLook& g, bool others_try) {
     target = target_of_reboot(g.s, g.r, request.source, request.consent, g.memory.boot_checks);
     if (target == no_node) return g.memory.boot_checks.wanted != no_node;
   }
-  return restart_on(g.s, g.look.decision.next, g.r, target, request.consent);
+  return restart_on(g.s, g.look.decision.next, g.r, target, request.consent) != Restart::refused;
 }
 
 bool has_failed_to_leave(const Snapshot& s, Resource guest) {

@@ -87,5 +87,11 @@ TEST_F(GuestThatNoNodeAccepts, KeepsRunningIfItsStopWouldTakeTheStorageOfAnother
   EXPECT_FALSE(job_after(migrate).exists());
 }
 
+TEST_F(GuestThatNoNodeAccepts, KeepsItsJobUntilTheHypervisorsHaveToldWhatItsStopWouldTake) {
+  s.kills_guest = [](const Configuration&, node::Consent) { return std::nullopt; };
+  EXPECT_EQ(job_after(migrate).goal, Goal::migrate);
+  EXPECT_TRUE(s.configuration.resources.front().job.exists());
+}
+
 }  // namespace
 }  // namespace xvm::jobs

@@ -188,6 +188,7 @@ struct NodeState {
 struct CapacityView {
   placement::Capacity present{};
   placement::MemoryFacts facts{};
+  std::vector<std::string> names{};  // of the resources in those two
   placement::Ranks ranks{};
   std::vector<placement::Attribute> misplaced_options{};  // the edits that move them
   // In the status, by member. Nothing: this Pacemaker does not read them there.
@@ -221,7 +222,8 @@ struct Snapshot {
   // Where a pin would make a held guest migrate, without moving another resource.
   std::function<Nodes(Resource)> migration_targets{};
   // Whether it would stop storage under a guest in a way that no rule shows. Asks the hypervisors.
-  std::function<bool(const Configuration&, node::Consent)> kills_guest =
+  // Nothing: they have not answered yet, and their answer brings another look.
+  std::function<std::optional<bool>(const Configuration&, node::Consent)> kills_guest =
       [](const Configuration&, node::Consent) { return false; };
   // It is costly. Not set: this process does not keep the capacity.
   std::function<CapacityView()> capacity{};

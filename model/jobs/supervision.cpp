@@ -161,6 +161,10 @@ class Supervisor : GuestLook {
       }
     }
     const bool is_routine = !local.history.was_here && !is_here() && !is_held();
+    // After `xvm protect`, the adoptions go first.
+    if (is_routine && look.calls != 0 &&
+        std::ranges::any_of(look.host.guests, &node::LocalHistory::was_found, &LocalGuest::history))
+      return;
     if (needs_sweep() && takes_chore(memory.sweep_s, is_routine ? chores_per_routine_sweep : 1))
       sweep();
   }

@@ -15,6 +15,8 @@ struct LocalHistory {
   constexpr bool is_blameless() const {
     return !start_failed && (was_taken_away || was_brought_back);
   }
+  // A full disk records no verdict of a monitor. The stop of such a guest is never refused.
+  constexpr bool may_have_failed(bool is_writable) const { return has_failed || !is_writable; }
   constexpr bool needs_attention() const {
     return was_found() || failure_may_pass || is_sending || has_utilization_note;
   }

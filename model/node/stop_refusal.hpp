@@ -31,6 +31,9 @@ struct StopOrder {
   // See follows_held_guest(). That guest's failures spoil the forecast, and this one could not
   // start anywhere else.
   bool is_held_with_other = false;
+  bool has_traces = true;  // of its own failure or migration, in Pacemaker's history
+  // With the guest in place, another one is shut down to make way for one that is down.
+  bool displaces_other = false;
 };
 
 bool refuses_stop(const StopOrder& o);

@@ -19,5 +19,12 @@ TEST(RefusalOfAStop, NeedsAGuestThatNobodyWantsShutDown) {
   EXPECT_FALSE(refuses_stop({.without_failures = Fate::stays, .can_block = false}));
 }
 
+TEST(RefusalOfAStop, DoesNotMakeAnotherGuestGiveWayInstead) {
+  EXPECT_TRUE(refuses_stop({.without_failures = Fate::stays, .has_traces = false}));
+  EXPECT_TRUE(refuses_stop({.without_failures = Fate::stays, .displaces_other = true}));
+  EXPECT_FALSE(refuses_stop(
+      {.without_failures = Fate::stays, .has_traces = false, .displaces_other = true}));
+}
+
 }  // namespace
 }  // namespace xvm::node

@@ -209,7 +209,7 @@ RunResult judge_end(W& w) {
   Moves<W> moves;
   moves.list(w, Order::reduced);
   if (!moves.is_at_rest()) return result;
-  result.verdict = RestJudge<W>(w).check(w);
+  result.verdict = RestJudge<W>().check(w);
   for (unsigned d = 0; d < w.domain_count && !result.verdict; ++d) {
     if (const Failure f = failure_at_rest(w, d)) return result_of(f);
   }

@@ -121,7 +121,6 @@ class WorldModel {
         now_(first),
         judge_(first),
         next_judge_(first),
-        rest_judge_(first),
         moves_(options.repairs, options.copies, options.tools),
         probe_moves_(options.repairs, options.copies, options.tools),
         on_the_way_(options.repairs, options.copies, options.tools) {

@@ -47,6 +47,7 @@ class DomainOptions {
     set(admin_wait, p.waits_for_admin, 0);
     set(heartbeat, p.heartbeat_s, 0);
     set(own_on_fail, p.has_own_on_fail, 0);
+    set(unrecorded, static_cast<std::uint16_t>(p.unrecorded), 0);
   }
   void of_guest(const DomainForm& f) {
     set(guest, static_cast<std::uint16_t>(f.behaviour), 0);
@@ -124,6 +125,7 @@ Options cluster_options(const PacemakerForm& f) {
   options.set(migration_threshold, f.migration_threshold, 0);
   options.set(failure_timeout, f.failure_timeout_s, 0);
   options.set(multiple_active, static_cast<std::uint16_t>(f.multiple_active), 0);
+  options.set(keeps_corosync, f.cluster.keeps_corosync, 0);
   if (!f.cluster.remote.empty()) options.of_nodes(remote, f.cluster.remote);
   return options.all;
 }

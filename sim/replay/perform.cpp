@@ -102,6 +102,7 @@ void set_domain(DomainForm& f, const Scenario& s, const Option& o) {
     case admin_wait: p.waits_for_admin = o.number == 1; return;
     case heartbeat: p.heartbeat_s = o.number; return;
     case own_on_fail: p.has_own_on_fail = o.number == 1; return;
+    case unrecorded: p.unrecorded = static_cast<Unrecorded>(o.number); return;
     case post_copy: p.post_copy = o.number == 1; return;
     case allow_201: p.allow_201 = o.number == 1; return;
     case guest: f.behaviour = static_cast<fakes::Behaviour>(o.number); return;
@@ -145,6 +146,7 @@ void set_cluster(PacemakerForm& f, const Option& o) {
       return;
     case records: f.cluster.claims = static_cast<pacemaker::Claims>(o.number); return;
     case remote: f.cluster.remote = set_of(o.nodes); return;
+    case keeps_corosync: f.cluster.keeps_corosync = o.number == 1; return;
     case service: f.has_service = o.number == 1; return;
     case wait_for_events: f.waits_for_events = o.number == 1; return;
     case location_scores: f.has_location_scores = o.number == 0; return;

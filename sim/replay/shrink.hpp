@@ -207,6 +207,7 @@ constexpr bool is_deed(const Choice& c) {
     case Kind::xvm_cancel:
     case Kind::xvm_restart:
     case Kind::job_command:
+    case Kind::reconfigure:
     case Kind::uplink_down:
     case Kind::forecast_fails:
     case Kind::memory_taken:

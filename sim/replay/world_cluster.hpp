@@ -96,8 +96,7 @@ bool waits_for_membership(const W& w) {
 template <class W>
 class WorldCluster final : public Cluster, private RunWatch<W> {
  public:
-  WorldCluster(const RunOptions& options, bool target_nodes)
-      : course_(options), rest_(course_.world()) {
+  WorldCluster(const RunOptions& options, bool target_nodes) : course_(options) {
     set_rules(world(), target_nodes);
     course_.watch(this);
   }

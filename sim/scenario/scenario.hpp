@@ -61,6 +61,7 @@ enum class OptionWord : std::uint8_t {
   admin_wait,
   heartbeat,
   own_on_fail,
+  unrecorded,
   guest,
   on_crash,
   image_lock,
@@ -98,6 +99,7 @@ enum class OptionWord : std::uint8_t {
   migration_threshold,
   failure_timeout,
   multiple_active,
+  keeps_corosync,
   remote,
 };
 

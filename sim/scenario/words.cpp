@@ -293,6 +293,15 @@ constexpr std::array deeds{
     DeedRow{shut_down_host, "shut down NODE", "`systemctl poweroff`: it is off after its guests, or after 30 minutes", pacemaker, is(Kind::job_command, JobCommand::power_off), nothing, simulated},
     DeedRow{fail_by_hand, "fail DOMAIN on NODE", "`crm_resource --fail`; void unless it is at rest there", pacemaker, is(Kind::restart_demanded, Demand::failed_by_hand), nothing, simulated},
     DeedRow{change_parameter, "change parameter of DOMAIN on NODE", "one that needs a restart; void likewise", pacemaker, is(Kind::restart_demanded, Demand::changed_parameter), nothing, simulated},
+    DeedRow{should_be_apart, "rule DOMAIN should be apart", "`xvm rule add apart`, with the guest before it", pacemaker, is(Kind::reconfigure, Reconfiguration::should_be_apart), nothing, simulated},
+    DeedRow{should_be_together, "rule DOMAIN should be together", "... `together`", pacemaker, is(Kind::reconfigure, Reconfiguration::should_be_together), nothing, simulated},
+    DeedRow{must_be_apart, "rule DOMAIN must be apart", "... `apart --must`; void if it has an order", pacemaker, is(Kind::reconfigure, Reconfiguration::must_be_apart), nothing, simulated},
+    DeedRow{must_be_together, "rule DOMAIN must be together", "... `together --must`", pacemaker, is(Kind::reconfigure, Reconfiguration::must_be_together), nothing, simulated},
+    DeedRow{no_rule, "remove rule of DOMAIN", "`xvm rule remove` of that rule", pacemaker, is(Kind::reconfigure, Reconfiguration::no_rule), nothing, simulated},
+    DeedRow{high_priority, "raise priority of DOMAIN", "`xvm set priority=10`", pacemaker, is(Kind::reconfigure, Reconfiguration::high_priority), nothing, simulated},
+    DeedRow{low_priority, "reset priority of DOMAIN", "... and back to 0", pacemaker, is(Kind::reconfigure, Reconfiguration::low_priority), nothing, simulated},
+    DeedRow{capacity_on, "capacity on for DOMAIN", "`xvm capacity on`; name the first guest", pacemaker, is(Kind::reconfigure, Reconfiguration::capacity_on), nothing, simulated},
+    DeedRow{capacity_off, "capacity off for DOMAIN", "`xvm capacity off`, likewise", pacemaker, is(Kind::reconfigure, Reconfiguration::capacity_off), nothing, simulated},
     DeedRow{nothing, "nothing", "a pure wait for its trigger", both, several},
 };
 // clang-format on
@@ -337,6 +346,7 @@ constexpr std::array options{
     OptionRow{admin_wait, "admin-wait", Place::domain, choice, "no|yes", "GDS: a start waits for a silent ADMIN, as in production; a file that does not say so fails at once"},
     OptionRow{heartbeat, "heartbeat", Place::domain, duration, "", "HEARTBEAT; default: the guest agent is not asked"},
     OptionRow{own_on_fail, "own-on-fail", Place::domain, choice, "no|yes", "Pacemaker: its stop has an administrator's on-fail=fence, which takes precedence over that of a refusal"},
+    OptionRow{unrecorded, "unrecorded", Place::domain, choice, "nothing|stop|monitor", "Pacemaker: what its stop cannot find: itself (record-pending=false), or a verdict (full disk)"},
     OptionRow{guest, "guest", Place::domain, choice, "graceful|slow|hung|crashing|rebooting", "what it makes of a shutdown request"},
     OptionRow{on_crash, "on-crash", Place::domain, choice, "preserve|destroy", "`<on_crash>` of its definition"},
     OptionRow{image_lock, "image-lock", Place::domain, choice, "no|yes", "QEMU locks its disk: no second copy can run"},
@@ -372,6 +382,7 @@ constexpr std::array options{
     OptionRow{migration_threshold, "migration-threshold", Place::cluster, count, "", "Pacemaker: monitor failures on a node that ban a guest from it"},
     OptionRow{failure_timeout, "failure-timeout", Place::cluster, duration, "", "Pacemaker: when failures expire"},
     OptionRow{multiple_active, "multiple-active", Place::cluster, choice, "stop_start|stop_unexpected|block", "Pacemaker"},
+    OptionRow{keeps_corosync, "keeps-corosync", Place::cluster, choice, "no|yes", "Pacemaker: a node where it stops is pending, and is not fenced"},
     OptionRow{remote, "remote", Place::cluster, nodes, "", "Pacemaker: these run Pacemaker Remote, and have no vote"},
 };
 

@@ -182,6 +182,15 @@ enum class DeedWord : std::uint8_t {
   shut_down_host,
   fail_by_hand,
   change_parameter,
+  should_be_apart,
+  should_be_together,
+  must_be_apart,
+  must_be_together,
+  no_rule,
+  high_priority,
+  low_priority,
+  capacity_on,
+  capacity_off,
   nothing,
 };
 

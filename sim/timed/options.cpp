@@ -143,9 +143,9 @@ std::string pacemaker_text(const PacemakerForm& f) {
       std::array{"folder", "nodes"}[static_cast<std::size_t>(f.cluster.claims)],
       f.has_service
           ? fmt::format(" service=yes migration-threshold={} failure-timeout={} "
-                        "multiple-active={} wait-for-events={}{}",
+                        "multiple-active={} wait-for-events={} keeps-corosync={}{}",
                         f.migration_threshold, f.failure_timeout_s, to_text(f.multiple_active),
-                        f.waits_for_events,
+                        f.waits_for_events, f.cluster.keeps_corosync,
                         f.cluster.remote.empty()
                             ? ""
                             : fmt::format(" remote=n{}", index(*f.cluster.remote.begin()) + 1))
@@ -264,6 +264,8 @@ void draw_unrefused_stops(RunOptions& o) {
   if (dice.percent(15)) mean_of(o, Fault::restart_demanded) = 300;
   for (DomainForm& d : o.formation.domains)
     d.policy.has_own_on_fail = o.setup == Setup::varied && dice.percent(5);
+  if (o.setup == Setup::varied && dice.percent(5))
+    o.formation.domains.front().policy.unrecorded = dice.any<Unrecorded>();
 }
 
 // The settings without which these faults would not strike, or nobody would notice.
@@ -283,6 +285,8 @@ std::string heartbeat_text(const Policy& p) {
 
 std::string dependencies_text(const DomainForm& f) {
   std::string text = f.policy.has_own_on_fail ? " own-on-fail=yes" : "";
+  if (f.policy.unrecorded != Unrecorded::nothing)
+    text += fmt::format(" unrecorded={}", to_text(f.policy.unrecorded));
   for (const unsigned first : f.pacemaker.after) text += fmt::format(" after=d{}", first + 1);
   if (f.pacemaker.has_optional_orders) text += " order-kind=optional";
   if (f.pacemaker.needs_storage) text += " filesystem=yes";
@@ -367,6 +371,9 @@ RunOptions with_setup(RunOptions o, Setup setup) {
     if (setup >= Setup::jobs) draw_jobs(o, dice);
     if (setup == Setup::placement) draw_placement(o.formation, dice);
     if (setup == Setup::placement && dice.coin()) mean_of(o, Fault::memory_taken) = 200;
+    if (setup == Setup::placement && dice.coin()) mean_of(o, Fault::reconfigure) = 200;
+    if (setup >= Setup::jobs)
+      o.formation.pacemaker.cluster.keeps_corosync = Dice(o.seed ^ 0x70656e64U).percent(30);
     if (setup == Setup::health) mean_of(o, Fault::uplink_down) = dice.percent(50) ? 60 : 300;
     o.formation.pacemaker.cluster.token_ms = token_ms;
   }

@@ -11,7 +11,7 @@ class AtRest : public OneDomain {
   NoRecovery why() { return recovery_of(world(), 0).why; }
   unsigned executing() { return recovery_of(world(), 0).executing; }
   Violation found() {
-    RestJudge<World33> rest(world());
+    RestJudge<World33> rest;
     return rest.check(world()).broken.violation;
   }
   rgm::Group& group() { return world().rgm.groups[0]; }
@@ -115,7 +115,7 @@ struct Affine : testing::Test {
     return fakes::executing(run->world().domains[domain].places[index(n)].cell);
   }
   Violation found() {
-    RestJudge<World33> rest(run->world());
+    RestJudge<World33> rest;
     return rest.check(run->world()).broken.violation;
   }
   std::unique_ptr<Course<World33>> run;

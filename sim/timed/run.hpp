@@ -22,6 +22,7 @@
 #include "sim/world/judge.hpp"
 #include "sim/world/protection.hpp"
 
+#include <bitset>
 #include <cstdint>
 #include <limits>
 
@@ -211,8 +212,7 @@ class Course {
         repairs_(options, options.seed ^ 0x2545f491u),
         storm_(options.seed ^ 0x5bd1e995u),
         world_(form<W>(options.formation, scratch_)),
-        judge_(world_),
-        rest_(world_) {
+        judge_(world_) {
     world_.has_clock = true;
     for (std::size_t f = 0; f < fault_kinds; ++f) draw_fault(f);
     refresh_all();
@@ -315,11 +315,10 @@ class Course {
   std::int64_t repaired_us_ = 0;  // the last time
   std::array<LostMigrationClaim, W::domain_capacity> lost_claims_{};
   std::array<std::int64_t, fault_kinds> fault_due_us_{};
-  std::size_t next_fault_ = 0;  // the first of the earliest
-  static_assert(fault_kinds <= 64);
-  std::uint64_t pending_ = 0;  // faults that wait for something to disturb, a bit for each kind
-  std::uint64_t busy_ = 0;     // domains of which a method runs or a migration is under way
-  std::uint64_t ahead_ = 0;    // domains that execute where Pacemaker does not know them yet
+  std::size_t next_fault_ = 0;          // the first of the earliest
+  std::bitset<fault_kinds> pending_{};  // faults that wait for something to disturb
+  std::uint64_t busy_ = 0;   // domains of which a method runs or a migration is under way
+  std::uint64_t ahead_ = 0;  // domains that execute where Pacemaker does not know them yet
   struct Aim {
     Fault fault = Fault::disk_change;
     std::uint8_t domain = 0;

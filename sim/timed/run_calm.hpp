@@ -35,7 +35,7 @@ void Course<W>::fall_due(std::size_t f) {
       needs_a_method || (options_.eager && fault != Fault::command && fault != Fault::xvm_migrate &&
                          fault < Fault::hand_autostart);
   if (!waits) return strike(f);
-  pending_ |= std::uint64_t{1} << f;
+  pending_.set(f);
   draw_fault(f);
 }
 
@@ -43,15 +43,13 @@ void Course<W>::fall_due(std::size_t f) {
 template <class W>
 bool Course<W>::strikes_now() {
   constexpr unsigned chance_percent = 6;
-  if (pending_ == 0 || busy_ == 0) return false;
+  if (pending_.none() || busy_ == 0) return false;
   if (!storm_.percent(chance_percent)) return false;
-  const std::size_t skip = storm_.below(static_cast<std::size_t>(std::popcount(pending_)));
-  std::uint64_t rest = pending_;
-  for (std::size_t i = 0; i < skip; ++i) rest &= rest - 1;
-  const auto f = static_cast<std::size_t>(std::countr_zero(rest));
+  std::size_t f = 0;
+  for (std::size_t skip = storm_.below(pending_.count()); !pending_[f] || skip-- != 0;) ++f;
   const std::uint32_t before = result_.struck[f];
   strike(f);
-  if (result_.struck[f] != before) pending_ &= ~(std::uint64_t{1} << f);
+  if (result_.struck[f] != before) pending_.reset(f);
   return true;
 }
 
@@ -115,7 +113,7 @@ constexpr bool is_beyond_commands(NoRecovery why) {
 template <class W>
 void Course<W>::end_storm() {
   fault_due_us_.fill(AgendaList<1>::never);
-  pending_ = 0;
+  pending_.reset();
 }
 
 // The commands that undo what administrators ordered of a domain, and clear what gave up there.

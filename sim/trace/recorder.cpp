@@ -74,6 +74,7 @@ const char* name_for(const Choice& c) {
     case Kind::xvm_cancel:
     case Kind::xvm_restart:
     case Kind::job_command:
+    case Kind::reconfigure:
     case Kind::stop_pacemaker: return "command";
     case Kind::by_hand:
     case Kind::autostart:

@@ -1,10 +1,10 @@
 // The capacity of the simulated cluster as the controller keeps it: the counterpart of
 // agent/cluster/controller/capacity_view.cpp. Nodes and guests are named by their positions. There
-// is one kind of memory, and no fallback or derived priority.
+// is one kind of memory, and no derived priority.
 #pragma once
 
 #include "model/jobs/snapshot.hpp"
-#include "sim/world/world.hpp"
+#include "sim/world/rules.hpp"
 
 #include <algorithm>
 #include <string>
@@ -18,11 +18,20 @@ inline std::string movable_name() {
 template <class State>
 void write_amounts(State& p, const placement::Edits& edits) {
   for (const placement::Attribute& edit : edits.attributes) {
+    if (edit.section == placement::Section::option) {
+      p.cluster.placement = edit.value.empty() ? pacemaker::PlacementStrategy::by_count
+                                               : pacemaker::PlacementStrategy::utilization;
+      continue;
+    }
     const std::size_t owner = std::stoul(edit.owner);
     const auto amount =
         static_cast<std::uint16_t>(edit.value.empty() ? 0 : std::max(0L, std::stol(edit.value)));
     if (edit.section == placement::Section::need) {
       p.resources[owner].config.is_movable = amount != 0;
+    } else if (edit.section == placement::Section::meta) {
+      p.resources[owner].config.priority = amount;
+    } else if (edit.section == placement::Section::fallback) {
+      p.resources[owner].fallback = edit.value.empty() ? NodeId::none : node_at(amount);
     } else if (edit.name == placement::memory_name) {
       p.nodes[owner].memory = amount;
     } else {
@@ -48,6 +57,8 @@ placement::Capacity capacity_of(const W& w) {
     const pacemaker::ResourceConfig& config = w.pacemaker.resources[d].config;
     capacity.needs[guest][placement::memory_name] = config.memory;
     if (config.is_movable) capacity.needs[guest][movable_name()] = config.memory;
+    if (const NodeId n = w.pacemaker.resources[d].fallback; n != NodeId::none)
+      capacity.fallbacks[guest] = std::to_string(index(n));
   }
   return capacity;
 }
@@ -59,13 +70,20 @@ jobs::CapacityView capacity_view(const W& w, const jobs::Snapshot& s) {
     const std::string name = std::to_string(n);
     if (s.nodes[n].reports_memory)
       view.facts.reports[name] = {placement::unlimited, w.jobs[n].lacks_memory ? 1 : w.node_memory};
+    if (s.nodes[n].reports_memory && s.is_open(n)) view.facts.open_nodes.insert(name);
     for (unsigned d = 0; d < w.domain_count; ++d) {
       if (jobs::has(s.resources[d].nodes, n)) view.facts.places[std::to_string(d)].insert(name);
     }
   }
   for (unsigned d = 0; d < w.domain_count; ++d) {
-    if (!s.resources[d].is_managed) view.facts.unmanaged_guests.insert(std::to_string(d));
+    const std::string guest = std::to_string(d);
+    if (!s.resources[d].is_managed) view.facts.unmanaged_guests.insert(guest);
+    view.names.push_back(guest);
+    view.facts.priorities[guest] = s.resources[d].priority;
+    if (w.pacemaker.resources[d].config.stickiness > placement::partner_score)
+      view.facts.sticky_guests.insert(guest);
   }
+  view.facts.rules = rules_of(w);
   return view;
 }
 
@@ -96,8 +114,10 @@ void keep_amounts(W& w, NodeId n, const placement::Edits& edits) {
     w.jobs[index(n)].decided_amounts[i] = {node.memory, node.movable_memory,
                                            node.has_movable_memory};
   }
-  for (unsigned d = 0; d < w.domain_count; ++d)
+  for (unsigned d = 0; d < w.domain_count; ++d) {
     w.loops[index(n)].is_movable[d] = p.resources[d].config.is_movable;
+    w.loops[index(n)].fallbacks[d] = p.resources[d].fallback;
+  }
 }
 
 // What keep_amounts() has kept.
@@ -117,6 +137,9 @@ placement::Edits decided_amounts(const W& w, NodeId n) {
     const std::string need = std::to_string(w.pacemaker.resources[d].config.memory);
     edits.attributes.push_back(
         {Section::need, std::to_string(d), movable_name(), loop.is_movable[d] ? need : ""});
+    const NodeId fallback = loop.fallbacks[d];
+    edits.attributes.push_back({Section::fallback, std::to_string(d), "",
+                                fallback == NodeId::none ? "" : std::to_string(index(fallback))});
   }
   return edits;
 }

@@ -169,6 +169,9 @@ bool controller_allows(const W& w, const Choice& c) {
     return w.has_service && can_type(w, c.node) && d.places[index(c.node)].cell.defined;
   }
   if (console_of(w) == NodeId::none) return false;
+  if (c.kind == Kind::reconfigure)
+    return !command.is_running() &&
+           can_reconfigure(w, c.domain, static_cast<Reconfiguration>(c.detail));
   const jobs::Job& job = w.controls[c.domain].job;
   if (c.kind == Kind::job_command) {
     const auto what = static_cast<JobCommand>(c.detail);
@@ -295,6 +298,10 @@ void begin_command(W& w, const Choice& c) {
       .host = console_of(w),
       .target = c.node,
       .deadline_s = w.now_s + command_timeout_s};
+  if (c.kind == Kind::reconfigure) {
+    command.command = jobs::Command::prepare_configuration;
+    command.edit = static_cast<Reconfiguration>(c.detail);
+  }
   if (c.kind != Kind::xvm_cancel) return;
   const Claim& claim = w.domains[c.domain].newest;
   command.command = jobs::Command::cancel_migration;
@@ -319,6 +326,7 @@ void apply_to_controller(W& w, const Choice& c, Scratch& s) {
     case Kind::monitor_wakes: return expire_timer(w, c.domain, c.node, monitor_due, 0, s);
     case Kind::xvm_migrate:
     case Kind::xvm_restart:
+    case Kind::reconfigure:
     case Kind::xvm_cancel: return begin_command(w, c);
     case Kind::autostart:
       w.controls[c.domain].nodes[index(c.node)].autostarts |= controller_allows(w, c);

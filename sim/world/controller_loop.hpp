@@ -5,7 +5,7 @@
 
 #include "model/jobs/guest_request.hpp"
 #include "sim/world/backup_wait.hpp"
-#include "sim/world/jobs.hpp"
+#include "sim/world/reconfiguration.hpp"
 
 namespace xvm::sim {
 
@@ -297,7 +297,9 @@ void look_as_command(W& w, unsigned domain, Scratch& s) {
     return;
   }
   JobSnapshot<W> snapshot(w, command.host, undecided_nodes(w));
-  if (!command.has_submitted) {
+  if (command.command >= jobs::Command::configure) {
+    if (!step_reconfiguration(w, domain, snapshot, s)) command = {};
+  } else if (!command.has_submitted) {
     if (!submit_command(w, domain, snapshot, s)) command = {};
   } else if (is_unfinished(snapshot, domain)) {
     if (needs_stand_in(snapshot)) stand_in(w, domain, snapshot, s);

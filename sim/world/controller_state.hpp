@@ -25,7 +25,8 @@ struct GuestInProcess {
   friend constexpr bool operator==(const GuestInProcess&, const GuestInProcess&) = default;
 };
 
-// `xvm migrate`, its --cancel or `xvm restart`, where they cannot use a job.
+// `xvm migrate`, its --cancel or `xvm restart`, where they cannot use a job; or a command that
+// changes the configuration.
 struct CommandProcess {
   GuestInProcess guest{};
   jobs::NodeMemory memory{};
@@ -38,7 +39,10 @@ struct CommandProcess {
   bool has_committed = false;
   bool evacuates = false;  // the watcher has called it
   node::Consent consent{true, true};
+  Reconfiguration edit = Reconfiguration::no_rule;
   std::uint32_t deadline_s = 0;
+  std::uint64_t moving = 0;  // a bit for each guest whose job has to succeed before that edit
+  NodeSet targets{};         // ... and their targets
 
   constexpr bool is_running() const { return host != NodeId::none; }
   friend constexpr bool operator==(const CommandProcess&, const CommandProcess&) = default;
@@ -61,6 +65,7 @@ struct LoopOnNode {
   std::array<node::Hold, 2 * Domains + 1> holds{};
   std::array<bool, Domains> was_enabled{};
   std::array<bool, Domains> is_movable{};
+  std::array<NodeId, Domains> fallbacks{};
   bool changes_amounts = false;
   friend constexpr bool operator==(const LoopOnNode&, const LoopOnNode&) = default;
 };

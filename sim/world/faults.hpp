@@ -309,6 +309,14 @@ struct FaultLister {
       }
     }
   }
+  void on_configuration() const {
+    for (std::uint8_t d = 0; d < w.domain_count; ++d) {
+      for (std::uint8_t edit = 0; edit <= told(Reconfiguration::capacity_off); ++edit) {
+        const Choice c{.kind = Kind::reconfigure, .domain = d, .detail = edit};
+        if (controller_allows(w, c)) list.push(c);
+      }
+    }
+  }
   void all(Fault fault) const {
     switch (fault) {
       case Fault::host_crash: return on_hosts(Kind::crash_host, false);
@@ -358,6 +366,7 @@ struct FaultLister {
         if (has_timed_service(w)) on_jobs({JobCommand::power_off});
         return;
       case Fault::restart_demanded: return on_resources();
+      case Fault::reconfigure: return on_configuration();
       case Fault::claim_rolled_back: return on_records();
       case Fault::edit:
         return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});

@@ -163,6 +163,7 @@ void drop_decision(W& w, NodeId n) {
   loop.changes_hold = {};
   loop.holds = {};
   loop.was_enabled = loop.is_movable = {};
+  loop.fallbacks = {};
   loop.changes_amounts = false;
   loop.news = News::configuration;
   for (auto& control : w.controls) control.nodes[index(n)].job.decided = {};

@@ -14,6 +14,7 @@ namespace xvm::sim {
 template <class State>
 void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
   write_amounts(p, next.edits);
+  write_rules(p, next.edits);
   p.storage.reserved = {};
   for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
     p.nodes[index(n)].standby = next.nodes[index(n)].is_in_standby;
@@ -61,7 +62,8 @@ class JobSnapshot : public jobs::Snapshot {
           {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
            .is_stopping = p.nodes[index(n)].shuts_down,
            .service = absent.contains(n) ? jobs::Service::absent : jobs::Service::running,
-           .is_unclean = pacemaker::is_unclean(p, n)});
+           .is_unclean = pacemaker::is_unclean(p, n),
+           .is_pending = p.nodes[index(n)].is_pending});
     }
     for (unsigned d = 0; d < w.domain_count; ++d) add_guest(d);
     configuration.resources.emplace_back();

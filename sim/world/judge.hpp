@@ -262,7 +262,7 @@ constexpr std::string_view name_of(const Verdict& v) {
 // domain (S8), strong affinities (S9); and the names of what may stand in the way
 // (docs/developers/rules.md). Nothing is allocated.
 //
-//   RestJudge<World33> rest(world);
+//   RestJudge<World33> rest;
 //   if (const Verdict v = rest.check(world)) ...      // world must be at rest
 
 // Why a definition may be left beside the one that counts.
@@ -307,15 +307,6 @@ bool is_where_believed(const W& w, unsigned domain, NodeSet executing) {
 template <class W>
 class RestJudge {
  public:
-  explicit RestJudge(const W& w) {
-    for (unsigned d = 0; d < w.domain_count; ++d) {
-      tell_affinities(w, d, [&](unsigned to, bool positive) {
-        rules_[rule_count_++] = {static_cast<std::uint8_t>(d), static_cast<std::uint8_t>(to),
-                                 positive ? Affinity::together : Affinity::apart, false};
-      });
-    }
-  }
-
   Verdict check(W& w) {
     for (unsigned d = 0; d < w.domain_count; ++d) {
       look_at(w, d, true, views_[d]);
@@ -323,14 +314,17 @@ class RestJudge {
         return {broken, static_cast<std::uint8_t>(d), false};
       }
     }
-    for (std::size_t i = 0; i < rule_count_; ++i) {
-      const AffinityRule& rule = rules_[i];
-      if (!is_judged(w, rule.first) || !is_judged(w, rule.second)) continue;
-      if (const Broken broken = affinity_broken(std::span(views_), rule)) {
-        return {broken, rule.first, false};
-      }
+    Verdict verdict;
+    for (std::uint8_t d = 0; d < w.domain_count; ++d) {
+      tell_affinities(w, d, [&](unsigned to, bool positive) {
+        if (verdict || !is_judged(w, d) || !is_judged(w, to)) return;
+        const AffinityRule rule{d, static_cast<std::uint8_t>(to),
+                                positive ? Affinity::together : Affinity::apart, false};
+        if (const Broken broken = affinity_broken(std::span(views_), rule))
+          verdict = {broken, d, false};
+      });
     }
-    return {};
+    return verdict;
   }
 
  private:
@@ -353,9 +347,6 @@ class RestJudge {
   }
 
   std::array<ClusterView, W::domain_capacity> views_{};
-  static_assert(pacemaker::max_colocations <= rgm::max_affinities);
-  std::array<AffinityRule, std::size_t{W::domain_capacity} * rgm::max_affinities> rules_{};
-  std::size_t rule_count_ = 0;
 };
 
 }  // namespace xvm::sim

@@ -139,11 +139,13 @@ enum class Kind : std::uint8_t {
   room_look,            // of a migrate_to, at its target (sim/world/departure.hpp)
   reservation_expires,  // node; listed with the first domain
   restart_demanded,     // fault: node; detail: Demand (sim/world/restart_demand.hpp)
+  reconfigure,          // fault: detail: Reconfiguration
 };
 
 constexpr bool is_of_controller(Kind kind) {
   return (kind >= Kind::service_look && kind <= Kind::storage_look) ||
-         (kind >= Kind::command_look && kind <= Kind::copies_end) || kind == Kind::host_look;
+         (kind >= Kind::command_look && kind <= Kind::copies_end) || kind == Kind::host_look ||
+         kind == Kind::reconfigure;
 }
 
 constexpr bool is_of_definitions(Kind kind) {
@@ -165,6 +167,20 @@ enum class JobCommand : std::uint8_t {
   undrain,
   leave,      // systemctl stop pacemaker
   power_off,  // systemctl poweroff
+};
+
+// `xvm rule`, `set` and `capacity` (sim/world/reconfiguration.hpp). A rule's partner is the guest
+// before it, and takes the place of an earlier rule between the two.
+enum class Reconfiguration : std::uint8_t {
+  should_be_apart,
+  should_be_together,
+  must_be_apart,
+  must_be_together,
+  no_rule,
+  high_priority,
+  low_priority,
+  capacity_on,
+  capacity_off,
 };
 
 // How an administrator has Pacemaker restart a healthy guest.

@@ -109,7 +109,8 @@ void add_examinations(const At<W>& at, Setting& s) {
   s.examines = matters && at.run().method != pacemaker::Op::probe;
   s.inspects_domain = at.w.has_service;
   s.may_refuse = at.w.has_service && at.run().method == pacemaker::Op::stop &&
-                 !at.w.controls[at.domain].nodes[index(at.node)].history.has_failed;
+                 !at.w.controls[at.domain].nodes[index(at.node)].history.may_have_failed(
+                     at.d().policy.unrecorded != Unrecorded::monitor);
   s.is_initial = at.w.has_service && at.run().method == pacemaker::Op::probe;
   if (s.is_initial) s.on_poweroff = OnPoweroff::restart;
 }

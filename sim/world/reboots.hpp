@@ -138,7 +138,8 @@ RebootCause cause_of_stop(const W& w, unsigned domain, NodeId n) {
     return RebootCause::node_lost;
   if (w.controls[domain].was_released_by_hand || demand_on(w, domain, n) != Demand::none)
     return RebootCause::requested;
-  if (policy.has_own_on_fail) return RebootCause::configured;
+  if (policy.has_own_on_fail || policy.unrecorded != Unrecorded::nothing)
+    return RebootCause::configured;
   const node::Fate fate = fate_in(without_our_holds(w, p.nodes[index(n)].side, domain), domain, n);
   stop.may_survive = fate == node::Fate::stays ||
                      (fate == node::Fate::migrates &&

@@ -85,6 +85,26 @@ RebootCause cause_against_hold(const W& w, unsigned side, unsigned domain, NodeI
                                                                        : RebootCause::unexplained;
 }
 
+template <class State>
+bool displaces_guest(State p, unsigned domain, NodeId home) {
+  const unsigned side = p.nodes[index(home)].side;
+  erase_failures(p, domain, NodeSet::of(home));
+  pacemaker::plan_all(p, side);
+  NodeSet vacated;
+  NodeSet taken;
+  for (unsigned d = 0; d < State::resource_capacity && p.resources[d].config.exists; ++d) {
+    const pacemaker::Plan& plan = p.plans[side][d];
+    const pacemaker::Status status = pacemaker::status_of(p, side, resource_at(d));
+    if (!has_action(plan) || plan.live) continue;
+    const NodeSet starts =
+        plan.start == pacemaker::Progress::none ? NodeSet{} : NodeSet::of(plan.node);
+    if (status.active.empty()) taken = taken | starts;
+    if (status.failed.empty() && p.resources[d].enabled)
+      vacated = vacated | plan.stops.without(starts);
+  }
+  return !(vacated & taken).empty();
+}
+
 // The forecast and the first write.
 template <PacemakerWorld W>
 bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
@@ -93,26 +113,31 @@ bool hold_for_refusal(const At<W>& at, NodeSet silent, Scratch& s) {
   const Policy& policy = at.d().policy;
   const NodeSet unproven = (found_running(at) & silent).without(at.node);
   HoldGraph<W> holds(at.w, side);
-  const bool refuses = node::refuses_stop(
-      {.without_failures =
-           fate_in(without_hold(at.w, side, at.domain), at.domain, at.node, unproven),
-       .is_requested = !p.resources[at.domain].enabled,
-       .is_quorate = may_act(at.w, side),
-       .node_stops = pacemaker_stops(at.w, at.node),
-       .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
-       .has_failed_migration = has_failed_migration(p, at.domain),
-       .was_failed_by_hand = demand_on(at.w, at.domain, at.node) == Demand::failed_by_hand,
-       .needs_restart = demand_on(at.w, at.domain, at.node) == Demand::changed_parameter,
-       .can_block = !policy.has_own_on_fail,
-       .is_held_with_other =
-           node::follows_held_guest(holds.graph().dependencies, at.domain,
-                                    [&](std::size_t r) { return holds.guest(r).hold; })});
-  if (refuses && take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s))
+  const auto released = without_hold(at.w, side, at.domain);
+  node::StopOrder order{
+      .without_failures = fate_in(released, at.domain, at.node, unproven),
+      .is_requested = !p.resources[at.domain].enabled,
+      .is_quorate = may_act(at.w, side),
+      .node_stops = pacemaker_stops(at.w, at.node),
+      .stays = node::stays_on_failure(policy.failover, policy.on_migrate_fail),
+      .has_failed_migration = has_failed_migration(p, at.domain),
+      .was_failed_by_hand = demand_on(at.w, at.domain, at.node) == Demand::failed_by_hand,
+      .needs_restart = demand_on(at.w, at.domain, at.node) == Demand::changed_parameter,
+      .is_recorded = policy.unrecorded != Unrecorded::stop,
+      .can_block = !policy.has_own_on_fail,
+      .is_held_with_other =
+          node::follows_held_guest(holds.graph().dependencies, at.domain,
+                                   [&](std::size_t r) { return holds.guest(r).hold; }),
+      .has_traces = has_traces(p, side, at.domain)};
+  const bool is_needless = node::refuses_stop(order);
+  order.displaces_other = displaces_guest(released, at.domain, at.node);
+  if (node::refuses_stop(order) &&
+      take_hold(at.w, {at.domain, node::HoldCause::refused_stop, at.node, at.node}, s))
     return true;
   RebootCause& cause = at.w.controls[at.domain].nodes[index(at.node)].stop.cause;
   // Beside a copy that a probe has found and nobody can observe, the guest may be running twice.
   if (cause == RebootCause::unexplained && !unproven.empty()) cause = RebootCause::unseen_copy;
-  if (cause == RebootCause::unexplained && refuses)
+  if (cause == RebootCause::unexplained && is_needless)
     cause = cause_against_hold(at.w, side, at.domain, at.node);
   return false;
 }

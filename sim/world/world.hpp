@@ -260,6 +260,9 @@ constexpr std::uint16_t exit_status_of(Plugin plugin) {
   return statuses[static_cast<std::size_t>(plugin)];
 }
 
+// By record-pending=false; in a full state directory.
+enum class Unrecorded : std::uint8_t { nothing, stop, monitor };
+
 struct Policy {
   FailoverType failover = FailoverType::migrate_live;
   OnMigrateFail on_migrate_fail = OnMigrateFail::shutdown;
@@ -272,7 +275,9 @@ struct Policy {
   OnIoError on_io_error = OnIoError::leave;
   bool is_unconnected = false;  // peer_uri=none
   bool waits_for_admin = false;
-  bool has_own_on_fail = false;   // of its stop, and it takes precedence over ours
+  bool has_own_on_fail = false;  // of its stop, and it takes precedence over ours
+  Unrecorded unrecorded = Unrecorded::nothing;
+  std::uint8_t even = 0;          // always 0: no padding
   std::uint16_t heartbeat_s = 0;  // needs a clock; 0: the guest agent is not asked
   friend constexpr bool operator==(const Policy&, const Policy&) = default;
 };
@@ -390,8 +395,10 @@ enum class Fault : std::uint8_t {
   storage_outage,
   host_shutdown,
   restart_demanded,
+  // Only with --setup placement, or by name.
+  reconfigure,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::restart_demanded) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::reconfigure) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);

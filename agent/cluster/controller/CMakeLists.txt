@@ -7,6 +7,7 @@ xvm_room(agent_controller
     guest_supervisor.cpp
     job_constraints.cpp
     job_method.cpp
+    loss_inquiry.cpp
     node_controller.cpp
     reservation_resource.cpp
     service_presence.cpp
@@ -16,6 +17,7 @@ xvm_test(agent_controller_test PARTS 3
   SOURCES
     cib_snapshot_test.cpp
     dependency_hold_test.cpp
+    loss_inquiry_test.cpp
     node_controller_test.cpp
     service_presence_test.cpp
   LINKS xvm_agent_controller xvm_agent_ocf_program)

@@ -38,6 +38,7 @@ jobs::CapacityView capacity_view(const CibSnapshot& s, const std::vector<NodeVal
   for (const NodeValue& one : reports) nodes.insert(one.node);
   jobs::CapacityView view{.present = pacemaker::read_capacity(configuration),
                           .copies = pacemaker::read_transient_amounts(s.cib(), nodes)};
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) view.names.push_back(s.id_of(r));
   if (view.present.settings) {
     view.facts = memory_facts(s, reports);
     view.misplaced_options = pacemaker::misplaced_options(configuration);

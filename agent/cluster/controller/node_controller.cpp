@@ -55,8 +55,8 @@ ControllerSetup without_jobs(ControllerSetup setup) {
 
 NodeController::NodeController(ControllerSetup setup, FindStorageLosses find_losses)
     : setup_(std::move(setup)),
-      find_losses_(std::move(find_losses)),
       cib_(setup_.programs.crm, is_service() ? 3s : 300ms),
+      losses_(std::move(find_losses), cib_.interrupter()),
       presence_(setup_.programs.crm) {}
 
 bool NodeController::is_current(const std::string& cib) const {
@@ -83,10 +83,12 @@ std::string NodeController::read() {
   snapshot_->on_answer = [this] { show_life(); };
   show_life();
   read_failures();
-  if (find_losses_) {
-    snapshot_->kills_guest = [this](const jobs::Configuration& goal, node::Consent consent) {
-      const std::string objection =
-          objection_to(find_losses_(snapshot_->schedule(), snapshot_->schedule_of(goal)), consent);
+  if (losses_.can_ask()) {
+    snapshot_->kills_guest = [this](const jobs::Configuration& goal,
+                                    node::Consent consent) -> std::optional<bool> {
+      const auto losses = losses_.find(snapshot_->schedule(), snapshot_->schedule_of(goal));
+      if (!losses) return std::nullopt;
+      const std::string objection = objection_to(*losses, consent);
       if (!objection.empty()) tell_once("the drain waits: " + objection);
       return !objection.empty();
     };

@@ -6,7 +6,7 @@
 #pragma once
 
 #include "agent/cluster/controller/guest_supervisor.hpp"
-#include "agent/cluster/controller/storage_loss.hpp"
+#include "agent/cluster/controller/loss_inquiry.hpp"
 #include "agent/guest/control/job_lease.hpp"
 #include "agent/guest/storage/evacuation_lock.hpp"
 #include "agent/guest/storage/storage_report.hpp"
@@ -107,8 +107,8 @@ class NodeController {
   JobLease lease_of(const std::string& resource);
 
   const ControllerSetup setup_;
-  FindStorageLosses find_losses_;
   CibWatch cib_;
+  LossInquiry losses_;
   GuestSupervisor supervisor_{setup_, cib_.interrupter()};
   ServicePresence presence_;
   std::int64_t published_s_ = 0;

@@ -223,8 +223,11 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
     const bool is_told =
         job_of(resource).state == jobs::JobState::moving && copied_by_jobs_.contains(resource);
     if (now.state != "migrating" || is_told || !has_passed(next_progress_)) continue;
+    // In a large cluster that takes CPU time from the copies.
+    const Deadline began = in_seconds(0);
     order_.show_copy(resource);
-    next_progress_ = in_seconds(resources.size() > 1 ? 5 : 1);
+    next_progress_ =
+        resources.size() > 1 ? in_seconds(5) + 10 * (in_seconds(0) - began) : in_seconds(1);
   }
 }
 

@@ -279,7 +279,7 @@ bool may_have_failed(const std::string& folder) {
   struct statvfs disk {};
   const bool records = ::statvfs(folder.c_str(), &disk) == 0 && (disk.f_flag & ST_RDONLY) == 0 &&
                        disk.f_bfree > 0 && (disk.f_files == 0 || disk.f_ffree > 0);
-  return !records || history_of(read_decisions(folder)).has_failed;
+  return history_of(read_decisions(folder)).may_have_failed(records);
 }
 
 // A line for each, the newest first, as many as a node keeps.

@@ -34,6 +34,18 @@ node::Fate fate_in(const Schedule& schedule, const std::string& resource) {
   return action->migrates() ? node::Fate::migrates : node::Fate::shuts_down;
 }
 
+bool displaces_guest(const Schedule& schedule) {
+  return std::ranges::any_of(schedule.actions, [&](const ScheduledAction& stop) {
+    const CrmResource* guest = schedule.status.resource(stop.subject);
+    const auto takes_its_place = [&](const ScheduledAction& start) {
+      return start.from.empty() && start.to == stop.from && !start.is_blocked;
+    };
+    return guest != nullptr && guest->is_guest() && !guest->failed && !guest->disabled &&
+           stop.shuts_down() && stop.to != stop.from &&
+           std::ranges::any_of(schedule.actions, takes_its_place);
+  });
+}
+
 Schedule forecast_without_failures(const CrmClient& crm, pugi::xml_node cib,
                                    const RunningStop& stop) {
   pugi::xml_document copy;
@@ -51,6 +63,12 @@ bool is_held_with_other(pugi::xml_node cib, const std::string& resource) {
   const Dependencies found = read_dependencies(cib.child("configuration"));
   return node::follows_held_guest(found.all, found.position_of(resource),
                                   [&](std::size_t r) { return hold_of(found.primitives.at(r)); });
+}
+
+bool has_own_traces(const CrmClient& crm, pugi::xml_node cib, const std::string& resource) {
+  const Schedule now = crm.schedule(to_raw_xml(cib));
+  const CrmResource* guest = now.status.resource(resource);
+  return guest == nullptr || has_traces(cib, now.status, *guest);
 }
 
 bool is_blocked_in(const Schedule& schedule, const RunningStop& stop) {
@@ -109,7 +127,9 @@ Refusal refuse_stop(const CrmClient& crm, const RunningStop& stop) {
                         .was_failed_by_hand = was_failed_by_hand(record.parent()),
                         .needs_restart = has_changed_identity(cib, stop.call),
                         .is_recorded = !record.empty(),
-                        .is_held_with_other = is_held_with_other(cib, resource)};
+                        .is_held_with_other = is_held_with_other(cib, resource),
+                        .displaces_other = displaces_guest(next)};
+  if (order.displaces_other) order.has_traces = has_own_traces(crm, cib, resource);
   if (!node::refuses_stop(order)) {
     if (!order.is_requested) record_if_displaced(cib, next, stop, settings.state_folder);
     return {.note = order.is_recorded

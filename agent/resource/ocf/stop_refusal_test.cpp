@@ -34,15 +34,16 @@ class RefusedStop : public CommandFolder {
     script("systemctl", "echo running");
   }
 
-  static std::string node_state(int number, const std::string& history) {
+  static std::string node_state(int number, const std::string& history,
+                                const std::string& more = {}) {
     return fmt::format(
         "<node_state id='{0}' uname='n{0}' in_ccm='true' crmd='online' join='member' "
         "expected='member'><transient_attributes id='{0}'><instance_attributes id='status-{0}'>"
         "<nvpair id='count-{0}' name='fail-count-web#monitor_1000' value='3'/>"
         "</instance_attributes></transient_attributes><lrm id='{0}'><lrm_resources>"
-        "<lrm_resource id='web' class='ocf' provider='ha-xvm' type='guest'>{1}</lrm_resource>"
+        "<lrm_resource id='web' class='ocf' provider='ha-xvm' type='guest'>{1}</lrm_resource>{2}"
         "</lrm_resources></lrm></node_state>",
-        number, history);
+        number, history, more);
   }
   CallOutcome refuse() {
     put("cib",
@@ -58,9 +59,10 @@ class RefusedStop : public CommandFolder {
             "<meta_attributes id='web-m'><nvpair id='web-t' name='migration-threshold' value='3'/>"
             "<nvpair id='web-s' name='resource-stickiness' value='100'/>"
             "<nvpair id='web-a' name='allow-migrate' value='{}'/>{}</meta_attributes>{}</primitive>"
-            "</resources><constraints>{}</constraints></configuration><status>{}{}</status></cib>",
-            quorum, allow_migrate, meta, operations, constraints, node_state(1, here),
-            node_state(2, there)),
+            "{}</resources><constraints>{}</constraints></configuration><status>{}{}</status></"
+            "cib>",
+            quorum, allow_migrate, meta, operations, others, constraints, node_state(1, here),
+            node_state(2, there, other_histories)),
         0600);
     stop.systemctl = at("systemctl");
     return refuse_stop(crm, stop).outcome;
@@ -79,6 +81,8 @@ class RefusedStop : public CommandFolder {
   std::string meta;
   std::string operations =
       "<operations><op id='web-stop' name='stop' interval='0' timeout='600s'/></operations>";
+  std::string others;
+  std::string other_histories;  // on n2
   std::string constraints;
   const std::string pending = recorded("last_0", "stop", -1, 193, -1);
   std::string here = pending + recorded("last_failure_0", "monitor", 7, 1, 4, 1'000);
@@ -97,6 +101,27 @@ TEST_F(RefusedStop, HoldsTheGuestAndKeepsItsNodeFromBeingFenced) {
     EXPECT_EQ(refuse_stop(crm, stop).outcome, CallOutcome::ok) << "it may be repeated";
     EXPECT_EQ(primitive().select_nodes(".//*[@on-fail or @name='on-fail']").size(), 1U);
   }
+}
+
+TEST_F(RefusedStop, IsNotRefusedWithoutAFailureIfAnotherGuestWouldMakeWayInstead) {
+  others =
+      "<primitive id='db' template='guests'><meta_attributes id='db-m'>"
+      "<nvpair id='db-p' name='priority' value='9'/></meta_attributes></primitive>"
+      "<primitive id='app' template='guests'/>";
+  constraints =
+      "<rsc_location id='db-n2' rsc='db' node='n1' score='-INFINITY'/>"
+      "<rsc_location id='app-n2' rsc='app' node='n1' score='-INFINITY'/>"
+      "<rsc_colocation id='apart' rsc='app' with-rsc='db' score='-INFINITY'/>";
+  other_histories =
+      "<lrm_resource id='app' class='ocf' provider='ha-xvm' type='guest'>"
+      "<lrm_rsc_op id='app_last_0' operation='start' operation_key='app_start_0' call-id='2' "
+      "rc-code='0' op-status='0' interval='0' "
+      "transition-key='1:1:0:00000000-0000-0000-0000-000000000000'/></lrm_resource>";
+  EXPECT_EQ(refuse(), CallOutcome::ok);
+  here = pending;
+  EXPECT_EQ(refuse(), CallOutcome::refused);
+  other_histories.clear();
+  EXPECT_EQ(refuse(), CallOutcome::ok);
 }
 
 TEST_F(RefusedStop, BansTheGuestFromNoNode) {
