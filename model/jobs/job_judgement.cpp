@@ -346,9 +346,10 @@ class Judgement {
                                  step_.settings.role == TargetRole::stopped;
     if (is_sent_in_vain && is_on(step_.host.self) && step_.host.self != state_.sent_to)
       return Unwanted{};
+    // The lease must not hide a guest that is wanted again, however long a stop elsewhere takes.
+    if (step_.settings.role == TargetRole::started && !local_.is_working) return Obsolete{};
     const bool is_shutting_down = state_.is_stopping || local_.is_working;
     if (is_shutting_down) return job_.is_forced && is_on(job_.source) ? Verdict(Forced{}) : waits;
-    if (step_.settings.role == TargetRole::started) return Obsolete{};
     if (state_.nodes != 0) return state_.is_left_alone() ? Verdict(Obsolete{}) : waits;
     const bool restarts = step_.settings.role == TargetRole::restarting;
     if (restarts && (state_.is_unprobed || awaits_needed())) return waits;
