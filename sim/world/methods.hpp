@@ -87,7 +87,7 @@ NodeId hand_over_target(const At<W>& at) {
   return at.w.pacemaker.cells[at.domain][index(at.node)].target;
 }
 
-// A start that holds the lock of its node, or left it as a failure
+// A start that holds the lock of its node, has failed or was killed
 // (agent/guest/control/method_lock). Pacemaker goes by the exit code of a start, and asks its
 // monitor for what is there.
 template <class W>
@@ -471,7 +471,8 @@ void begin_run(const At<W>& at, Scratch& s) {
   run.doubts_life = method_for(run.method) == Method::stop && at.place().notes.is_lifeless;
   if (clears_plugin_failures(method_for(run.method))) at.place().notes.plugin_failures = 0;
   if (at.probe == 0 && method_for(run.method) != Method::validate) {
-    at.place().notes.start_failed = false;
+    const bool is_start = method_for(run.method) == Method::start;
+    at.place().notes.start_failed = W::engine == Engine::gds && is_start;
   }
   if (retires_definitions(method_for(run.method))) {
     for (auto& place : at.d().places) place.not_retired = false;

@@ -124,7 +124,9 @@ Setting setting_for(const Options& o, const Prepared& p) {
   const bool is_awaited = config.wait_for_plugin && known.last_plugin_ok == false;
   s.booting = !is_awaited && known.started && known.started->boot == now.boot &&
               !grace_is_over(*known.started, now, std::uint64_t{config.probe_grace_s} * 1000u);
-  s.starting = o.method == Method::probe && start_is_not_over(p.state->folder());
+  s.starting = o.method == Method::probe &&
+               (cluster_of(o)->probes_starts() ? start_has_not_succeeded(p.state->folder())
+                                               : start_is_running(p.state->folder()));
   // A guest that is off is nowhere "left as it is" before Pacemaker knows where it belongs.
   s.on_poweroff = o.first_look ? OnPoweroff::restart : config.on_poweroff;
   s.reboots_in_gap = is_xen(p.resource->uri);

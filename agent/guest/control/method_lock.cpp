@@ -15,7 +15,6 @@ namespace {
 
 constexpr std::int64_t usual_patience_ms = 5'000;
 constexpr std::int64_t sweep_patience_ms = 200;  // of a start: the guest is down meanwhile
-constexpr std::string_view failed_start = "failed-start";
 
 bool needs_lock(Method method) { return method != Method::probe && method != Method::validate; }
 
@@ -121,19 +120,18 @@ MethodLock take_method_lock(const LocalFolder& folder, Method method, const Call
   return taken;
 }
 
-void MethodLock::leave_failed_start() {
-  const auto self = identify(::getpid());
-  if (self) lock.leave(fmt::format("{} {}", failed_start, self->to_text()));
-}
+void MethodLock::leave_failed_start() { lock.leave(signature_of(to_text(Method::start))); }
 
-bool start_is_not_over(const LocalFolder& folder) {
-  const auto left = read_holder(folder.method_lock_signature());
-  if (left && left->method == failed_start) {
-    const auto self = identify(::getpid());
-    return self && self->boot_id == left->process.boot_id;
-  }
+bool start_is_running(const LocalFolder& folder) {
   const auto holder = proven_holder(folder);
   return holder && holder->method == to_text(Method::start);
+}
+
+bool start_has_not_succeeded(const LocalFolder& folder) {
+  const auto signer = read_holder(folder.method_lock_signature());
+  if (!signer || signer->method != to_text(Method::start)) return false;
+  const auto self = identify(::getpid());
+  return self && self->boot_id == signer->process.boot_id;
 }
 
 std::string running_method(const LocalFolder& folder) {

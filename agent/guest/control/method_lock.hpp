@@ -25,8 +25,7 @@ struct MethodLock {
   std::string trouble;  // why it is not held although the method needs it, one line
   std::string note;     // for the log: whom a stop ended, or that nobody can tell who holds it
 
-  // A start that failed says so to the probes that come, until the next start, stop or reconcile
-  // here. A start that was killed leaves nothing: what is here decides (R12).
+  // Its signature stays, like that of a killed start, until the next start, stop or reconcile here.
   void leave_failed_start();
 };
 
@@ -35,10 +34,11 @@ struct MethodLock {
 MethodLock take_method_lock(const LocalFolder& folder, Method method, const CallTime& time,
                             bool is_job = false);
 
-// Whether a start of this resource holds the lock now, or left it as a failure since the node has
-// booted. SUNW.gds would take its START for good at the first probe that says 0. False also when
-// it could not sign.
-bool start_is_not_over(const LocalFolder& folder);
+// Both are false if the start could not sign.
+bool start_is_running(const LocalFolder& folder);
+// The last method since the node has booted is a start that runs, has failed or was killed.
+// SUNW.gds would take its START for good at the first probe that says 0.
+bool start_has_not_succeeded(const LocalFolder& folder);
 
 // "start (pid 1234)": the method that holds this resource's lock on this node now; empty: none, or
 // nobody can tell.

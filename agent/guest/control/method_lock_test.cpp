@@ -74,7 +74,7 @@ TEST_F(MethodsOfAResource, NobodyButAStopEndsAStart) {
   for (const Method method : {Method::start, Method::reconcile, Method::probe, Method::validate}) {
     take(method);
   }
-  EXPECT_TRUE(start_is_not_over(folder_));
+  EXPECT_TRUE(start_has_not_succeeded(folder_));
   EXPECT_TRUE(other_lives());
 }
 
@@ -194,31 +194,38 @@ TEST_F(MethodsOfAResource, AStopLeavesAloneWhatTheStartHasBegun) {
 }
 
 TEST_F(MethodsOfAResource, AStartIsSeenAsLongAsItRuns) {
-  EXPECT_FALSE(start_is_not_over(folder_));
+  EXPECT_FALSE(start_is_running(folder_));
   run_elsewhere(Method::start);
-  EXPECT_TRUE(start_is_not_over(folder_));
-  other_->kill_and_wait();  // its signature stays
-  EXPECT_NE(folder_.method_lock_signature(), "");
-  EXPECT_FALSE(start_is_not_over(folder_));
+  EXPECT_TRUE(start_is_running(folder_));
+  other_->kill_and_wait();
+  EXPECT_FALSE(start_is_running(folder_));
+}
+
+TEST_F(MethodsOfAResource, AKilledStartHasNotSucceeded) {
+  take(Method::start);
+  EXPECT_FALSE(start_has_not_succeeded(folder_));
+  run_elsewhere(Method::start);
+  other_->kill_and_wait();
+  EXPECT_TRUE(start_has_not_succeeded(folder_));
 }
 
 TEST_F(MethodsOfAResource, AStopIsNoStart) {
   run_elsewhere(Method::stop);
-  EXPECT_FALSE(start_is_not_over(folder_));
+  EXPECT_FALSE(start_has_not_succeeded(folder_));
 }
 
 TEST_F(MethodsOfAResource, AStartThatFailedIsSeenUntilTheNextMethod) {
   take(Method::start).leave_failed_start();
-  EXPECT_TRUE(start_is_not_over(folder_));
+  EXPECT_TRUE(start_has_not_succeeded(folder_));
   take(Method::stop);
-  EXPECT_FALSE(start_is_not_over(folder_));
+  EXPECT_FALSE(start_has_not_succeeded(folder_));
 }
 
 TEST_F(MethodsOfAResource, AStartThatFailedBeforeTheNodeBootedIsForgotten) {
   Emulator of_old = *identify(::getpid());
   of_old.boot_id = "4f3c";
-  EXPECT_TRUE(folder_.take_method_lock(0).leave("failed-start " + of_old.to_text()));
-  EXPECT_FALSE(start_is_not_over(folder_));
+  EXPECT_TRUE(folder_.take_method_lock(0).leave("start " + of_old.to_text()));
+  EXPECT_FALSE(start_has_not_succeeded(folder_));
 }
 
 TEST_F(MethodsOfAResource, ALockWithoutAFileIsNotSaidToBeHeldByAnother) {
