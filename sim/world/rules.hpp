@@ -40,10 +40,11 @@ void write_rules(State& p, const placement::Edits& edits) {
     pacemaker::ResourceConfig& c = p.resources[std::stoul(id)].config;
     const std::size_t partner = std::stoul(id.substr(id.find(' ')));
     const auto all = std::span(c.colocations).first(c.colocation_count);
-    const auto removed = std::ranges::remove_if(
-        all, [&](const pacemaker::Colocation& x) { return pacemaker::index(x.with) == partner; });
-    std::ranges::fill(removed, pacemaker::Colocation{});
-    c.colocation_count = static_cast<std::uint8_t>(all.size() - removed.size());
+    const auto end = std::remove_if(all.begin(), all.end(), [&](const pacemaker::Colocation& x) {
+      return pacemaker::index(x.with) == partner;
+    });
+    std::fill(end, all.end(), pacemaker::Colocation{});
+    c.colocation_count = static_cast<std::uint8_t>(end - all.begin());
   }
   for (const placement::Rule& rule : edits.added_rules) {
     pacemaker::ResourceConfig& c = p.resources[std::stoul(rule.resource)].config;
