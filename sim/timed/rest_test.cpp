@@ -275,7 +275,7 @@ TEST_F(StartOutOfPmf, IsSeenByTheProbeWhileItRuns) {
   EXPECT_TRUE(setting_for(probe).starting);
   EXPECT_FALSE(setting_for(here()).starting);
   run().life = Life::ended;
-  EXPECT_FALSE(setting_for(probe).starting);
+  EXPECT_TRUE(setting_for(probe).starting) << "it has ended without success";
 }
 
 TEST_F(StartOutOfPmf, IsSeenByTheProbeAfterItFailedUntilTheNextMethod) {

@@ -43,7 +43,7 @@ TEST_F(StartThatHangs, IsNotTakenForASuccessByTheProbe) {
   EXPECT_THAT(probe.log, HasSubstr("failed: method-running (n1)"));
   EXPECT_TRUE(start_runs());
   start_->kill_and_wait();
-  EXPECT_EQ(call({"probe"}).code, 0);
+  EXPECT_EQ(call({"probe"}).code, 1) << "a killed start has settled nothing";
 }
 
 TEST_F(StartThatHangs, IsEndedByAStopWhichThenStopsTheGuest) {
