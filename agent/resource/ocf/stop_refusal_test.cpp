@@ -26,7 +26,7 @@ std::string recorded(std::string_view id, std::string_view operation, int call, 
 class RefusedStop : public CommandFolder {
  protected:
   RefusedStop() {
-    for (const std::string tool : {"cibadmin", "crm_simulate"}) {
+    for (const std::string tool : {"cibadmin", "crm_diff", "crm_simulate"}) {
       const std::string file = tool == "crm_simulate" ? "" : "CIB_file=" + at("cib");
       script(tool, fmt::format("{} exec /usr/sbin/{} \"$@\"", file, tool));
     }
@@ -65,7 +65,9 @@ class RefusedStop : public CommandFolder {
             node_state(2, there, other_histories)),
         0600);
     stop.systemctl = at("systemctl");
-    return refuse_stop(crm, stop).outcome;
+    const Refusal refusal = refuse_stop(crm, stop);
+    note = refusal.note;
+    return refusal.outcome;
   }
   pugi::xml_node primitive() {
     EXPECT_TRUE(cib.load_string(get("cib").c_str()));
@@ -76,6 +78,7 @@ class RefusedStop : public CommandFolder {
   RunningStop stop{.call = read_call("stop", {"OCF_RESOURCE_INSTANCE=web", "OCF_RESKEY_domain=web",
                                               "OCF_RESKEY_CRM_meta_timeout=600000"}),
                    .node = "n1"};
+  std::string note;  // of the last refusal
   bool quorum = true;
   bool allow_migrate = true;
   std::string meta;
@@ -117,7 +120,7 @@ TEST_F(RefusedStop, IsNotRefusedWithoutAFailureIfAnotherGuestWouldMakeWayInstead
       "<lrm_rsc_op id='app_last_0' operation='start' operation_key='app_start_0' call-id='2' "
       "rc-code='0' op-status='0' interval='0' "
       "transition-key='1:1:0:00000000-0000-0000-0000-000000000000'/></lrm_resource>";
-  EXPECT_EQ(refuse(), CallOutcome::ok);
+  EXPECT_EQ(refuse(), CallOutcome::ok) << note;
   here = pending;
   EXPECT_EQ(refuse(), CallOutcome::refused);
   other_histories.clear();
