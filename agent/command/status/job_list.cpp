@@ -4,6 +4,7 @@
 #include "agent/guest/history/history_text.hpp"
 #include "agent/guest/history/request.hpp"
 #include "agent/pacemaker/job_mark.hpp"
+#include "agent/pacemaker/running_migrations.hpp"
 #include "model/text/foreign_text.hpp"
 #include "model/text/json_parse.hpp"
 
@@ -25,15 +26,9 @@ ListedJob with_request(ListedJob job, const std::string& stored, std::uint64_t i
 
 // Those that no job or request stands for, such as a move by pcs.
 void add_migrations_of_pacemaker(pugi::xml_node cib, JobList& list) {
-  for (const pugi::xpath_node& found : cib.select_nodes(
-           "status/node_state[@join='member' or @remote_node='true']/lrm/*/*[@provider='ha-xvm']/"
-           "lrm_rsc_op[@operation='migrate_to'][@op-status='-1']")) {
-    const pugi::xml_node action = found.node();
-    const std::string resource = action.parent().attribute("id").value();
-    if (std::ranges::count(list.jobs, resource, &ListedJob::resource) != 0) continue;
-    list.jobs.push_back({0, resource, "migrate", "by-pacemaker",
-                         action.attribute("migrate_source").value(),
-                         action.attribute("migrate_target").value()});
+  for (const pacemaker::RunningMigration& m : pacemaker::running_migrations(cib)) {
+    if (std::ranges::count(list.jobs, m.resource, &ListedJob::resource) != 0) continue;
+    list.jobs.push_back({0, m.resource, "migrate", "by-pacemaker", m.source, m.target});
   }
 }
 
