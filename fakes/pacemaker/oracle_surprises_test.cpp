@@ -95,11 +95,11 @@ TEST_F(Surprise, a_guest_migrates_after_a_partial_migration_but_not_after_a_dang
   EXPECT_THAT(actions(), UnorderedElementsAre("stop r1 n1", "stop r3 n3", "start r3 n2"));
 }
 
-// Unlike the fake, Pacemaker also restarts an enabled guest there.
 TEST_F(Surprise, a_guest_counts_as_active_on_its_target_after_a_stop_on_its_source_alone) {
   s.cells[1][0] = {.stop = {5, 5, Result::ok},
                    .migrate_to = {4, 4, Result::ok, node_at(1)},
                    .role = Role::stopped};
+  EXPECT_THAT(actions(), UnorderedElementsAre("stop r1 n2", "start r1 n2"));
   s.resources[1].enabled = false;
   EXPECT_THAT(actions(), UnorderedElementsAre("stop r1 n2"));
 }
@@ -109,11 +109,7 @@ TEST_F(Surprise, a_guest_on_a_node_that_has_left_is_not_recovered_while_corosync
   s.parts[0].members = s.parts[0].members.without(node_at(0));
   EXPECT_THAT(actions(), IsSupersetOf({"start r1 n3"}));
   s.nodes[0].is_pending = true;
-  // Neither acts, but only the fake calls that transition invalid.
-  EXPECT_THAT(model_transition(s).actions, UnorderedElementsAre("invalid"));
-  if (is_pacemaker_2()) {
-    EXPECT_THAT(real_transition(s, Folder(0).path()).actions, IsEmpty());
-  }
+  EXPECT_THAT(actions(), IsEmpty());
 }
 
 TEST_F(Surprise, without_quorum_nothing_stops_that_a_guest_on_a_lost_node_needs) {

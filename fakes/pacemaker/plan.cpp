@@ -183,7 +183,7 @@ struct Planner {
       } else if (a.clean.contains(n)) {
         p.stops = p.stops.with(n);
       } else {
-        p.blocked = true;  // unclean, and nobody may fence it
+        p.blocked = true;  // unclean or pending, and nobody may fence it
       }
     }
     p.stops_last = s.failed;
@@ -245,7 +245,7 @@ struct Planner {
         m.v.config(r).allow_migrate && s.failed.empty()) {
       return migrate(p, r, current, Progress::done);
     }
-    if (partial) return recover(p, r);
+    if (partial || !s.unreceived.empty()) return recover(p, r);
     if (moving && a.has_dependencies && may_migrate_though_twice(r, current)) {
       const NodeSet elsewhere = everywhere(s).without(p.node);
       if (elsewhere == NodeSet::of(current)) return migrate(p, r, current, Progress::wanted);

@@ -120,7 +120,8 @@ bool is_finished(const Machine& m, unsigned side) {
   if (is_open(s.clone_stop) || !(s.storage_starts | s.storage_stops).empty()) return false;
   return !any_resource(m, [&](ResourceId r) {
     const Plan& p = m.v.plan(side, r);
-    return (m.v.resource(r).managed && is_starting(p)) || !stopping(p).empty() ||
+    // The start behind a blocked stop is not in the graph.
+    return (m.v.resource(r).managed && is_starting(p) && !p.blocked) || !stopping(p).empty() ||
            is_open(p.address_start) || is_open(p.address_stop);
   });
 }
