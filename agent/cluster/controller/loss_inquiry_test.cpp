@@ -28,5 +28,21 @@ TEST(LossInquiry, DoesNotWaitForAHypervisorThatHangsAndGivesItsAnswerOnce) {
   EXPECT_TRUE(inquiry.find({}, goal).value_or(LossInquiry::Losses{}).empty());
 }
 
+TEST(LossInquiry, KeepsAQuestionThatOutlastsTheLifetimeOfAnAnswer) {
+  std::promise<void> thaw;
+  const auto calls = std::make_shared<std::atomic<int>>(0);
+  const auto ask = [calls, thawed = thaw.get_future().share()](const Schedule&, const Schedule&) {
+    ++*calls;
+    thawed.wait();
+    return LossInquiry::Losses{};
+  };
+  LossInquiry inquiry(
+      ask, [] {}, std::chrono::milliseconds(1));
+  EXPECT_FALSE(inquiry.find({}, {}));
+  EXPECT_FALSE(inquiry.find({}, {}));
+  EXPECT_LE(*calls, 1);
+  thaw.set_value();
+}
+
 }  // namespace
 }  // namespace xvm::agent
