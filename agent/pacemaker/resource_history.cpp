@@ -122,6 +122,13 @@ std::vector<PendingAction> pending_actions(pugi::xml_node cib, const CrmStatus& 
   return all;
 }
 
+std::string path_of_migrations_to(const std::string& node) {
+  return fmt::format(
+      "/cib/status/node_state/lrm/*/*/lrm_rsc_op[@op-status='-1'][@operation='migrate_to']"
+      "[@migrate_target='{}']",
+      node);
+}
+
 std::string last_operation(pugi::xml_node cib, const std::string& resource,
                            const std::string& node) {
   const std::string path =

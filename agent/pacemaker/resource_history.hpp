@@ -38,6 +38,8 @@ struct PendingAction {
 };
 // On members, without recurring monitors.
 std::vector<PendingAction> pending_actions(pugi::xml_node cib, const CrmStatus& status);
+// An XPath that finds the migrate_to actions which send a resource to that node now.
+std::string path_of_migrations_to(const std::string& node);
 
 // Without recurring monitors; empty: there is none.
 std::string last_operation(pugi::xml_node cib, const std::string& resource,

@@ -1,10 +1,12 @@
 #include "agent/service/service_loop.hpp"
 
 #include "agent/cluster/ocf/own_name.hpp"
+#include "agent/pacemaker/resource_history.hpp"
 #include "agent/service/node_upkeep.hpp"
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 namespace xvm::agent {
 namespace {
@@ -21,12 +23,15 @@ Deadline look_after_change(NodeController& controller) {
 
 void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
   using namespace std::chrono_literals;
-  for (CibWatch cib(setup.programs.crm, 2s);
+  for (CibWatch watch(setup.programs.crm, 2s);
        (setup.self = pacemaker::own_name({}, 5'000)).empty();) {
-    (void)cib.await(CibPart::configuration, in_seconds(2));
+    (void)watch.await(CibPart::configuration, in_seconds(2));
   }
   NodeUpkeep upkeep(setup.locations, setup.programs, setup.tell);
   NodeController controller(setup, std::move(find_losses));
+  const Cibadmin cib = setup.programs.crm.within(2'000).cib();
+  const std::string incoming = pacemaker::path_of_migrations_to(setup.self);
+  bool is_target = false;
   Deadline next_look;
   Deadline next_tick;
   const auto look_by = [&](Deadline latest) { next_look = std::min(next_look, latest); };
@@ -36,7 +41,9 @@ void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
     // Not at once: a call to libvirt that fails is made again by the next look.
     if (woken == CibWatch::End::interrupted) look_by(Clock::now() + 100ms);
     if (has_passed(next_tick)) {
-      const bool has_news = controller.exchange_reports();
+      // Pacemaker may begin a migration without any change of the configuration.
+      const bool was_target = std::exchange(is_target, cib.has(incoming));
+      const bool has_news = controller.exchange_reports() || (is_target && !was_target);
       if (upkeep.tick(controller.snapshot().schedule().status) || has_news)
         look_by(controller.rested());
       next_tick = in_seconds(3);

@@ -64,6 +64,15 @@ bool runs_migration(const Snapshot& s) {
       s.resources, [](const ResourceState& r) { return r.sent_to != no_node && r.is_managed; });
 }
 
+// Pacemaker begins a migration that it wants after the end of a transition only at the next change.
+bool awaits_change(const Snapshot& s) {
+  const auto is_at_work = [](const ResourceState& r) {
+    return r.is_busy || (r.is_migrating && r.is_managed);
+  };
+  return std::ranges::any_of(s.plan, &Effect::is_live) &&
+         std::ranges::none_of(s.resources, is_at_work);
+}
+
 // Anything else can wait for the end of Pacemaker's migrations.
 bool is_urgent(const JobEvent& event, const Job& job, node::Hold hold, bool is_late) {
   if (is_late && job.state == JobState::shutting_down) return true;
@@ -163,7 +172,8 @@ Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
   Configuration next = s.configuration;
   for (Resource r = 0; r < s.resources.size(); ++r)
     forget_ended_attempts(host.jobs[r].memory, s.configuration.resources[r].job);
-  const bool may_change = s.is_quorate && takes_change(s) &&
+  const bool is_idle = has_waited_long(awaits_change(s), host.memory.idle_s, host.now_s);
+  const bool may_change = s.is_quorate && (takes_change(s) || is_idle) &&
                           !remove_ended_requests(s, host, next) && !end_reservations(s, next) &&
                           !queue_reboot(s, host, next);
   if (may_change) {

@@ -65,6 +65,7 @@ struct LocalJob {
 struct NodeMemory {
   std::int64_t revision_s = 0;  // when the holds are revised next, if no review needs that sooner
   std::int64_t revised_s = 0;   // when that last changed any
+  std::int64_t idle_s = 0;      // since when Pacemaker has a migration to do, and does nothing
   std::int64_t chores_until_s = 0;
   int chores = 0;                  // that were begun for the time until then
   std::int64_t capacity_s = 0;     // when it may be updated next

@@ -95,6 +95,21 @@ TEST_F(JobsOfNode, ThatReturnWaitForAnotherRequestsGuests) {
   EXPECT_EQ(migrating_after_look_of(0), 5);
 }
 
+TEST_F(JobsOfNode, DoNotWaitLongForAMigrationThatPacemakerDoesNotBegin) {
+  guest() = {};
+  settings() = {.job = {Goal::restart, JobState::stopping, 0}, .role = TargetRole::restarting};
+  s.resources.push_back({.nodes = 1, .place = node::Place::member});
+  s.configuration.resources.emplace_back();
+  s.plan.push_back(migrates_away);
+  const auto starts = [](const Decision& d) {
+    return d.next.resources.front().role == TargetRole::started;
+  };
+  s.resources.back().is_busy = true;
+  EXPECT_THAT(times_when(starts, 60), testing::IsEmpty());
+  s.resources.back().is_busy = false;
+  EXPECT_THAT(times_when(starts, overdue_s), testing::ElementsAre(overdue_s));
+}
+
 TEST_F(JobsOfNode, DestroyAGuestWithoutWaitingForTheNextSecond) {
   settings().job = {
       .goal = Goal::stop, .state = JobState::shutting_down, .source = 0, .is_forced = true};

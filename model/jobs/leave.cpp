@@ -13,6 +13,15 @@ bool has_refusal_to_clear(const Snapshot& s, Resource r) {
          state.place != node::Place::left;
 }
 
+// If Pacemaker forgets that migration, a controller has to be here to have the guest probed.
+bool is_incoming(const Look& look, Resource r) {
+  const LocalGuest& local = look.host.guests[r];
+  if (local.memory.senders == 0) return false;
+  if (local.is_calling || look.decision.guests[r].call == Call::probe_here) return true;
+  const ResourceState& state = look.s.resources[r];
+  return state.is_migrating && state.is_managed && !state.is_failed && !local.memory.has_probed;
+}
+
 }  // namespace
 
 void prepare_leave(GuestLook& g) {
@@ -66,8 +75,8 @@ void judge_leave(Look& look) {
     const GuestMemory& memory = look.host.guests[r].memory;
     const bool may_be_here =
         is_set_by_us(state.hold) && !memory.is_absent && state.kind != ResourceKind::foreign_guest;
-    if (may_be_here || memory.review.is_open() || has_refusal_to_clear(look.s, r) ||
-        !look.holds.is_known())
+    if (may_be_here || is_incoming(look, r) || memory.review.is_open() ||
+        has_refusal_to_clear(look.s, r) || !look.holds.is_known())
       delay = r;
   }
   if (!delay) delay = look.holds.dependency_left_behind();

@@ -21,6 +21,7 @@ enum class Call : std::uint8_t {
   abort_migration,  // one of Pacemaker's
   send_shutdown,    // to a guest on a node that has left; nobody waits for its effect
   refresh,
+  probe_here,        // a refresh on this node alone
   forget_node,       // record the guest as stopped on the node that has left
   restore_on_fail,   // without effect while Pacemaker has an unfinished stop of the guest
   clear_fail_count,  // on this node
@@ -132,6 +133,8 @@ struct GuestMemory {
 
   Nodes nodes = 0;  // at the last look
   node::Place place = node::Place::nowhere;
+  Nodes senders = 0;          // of a migration that Pacemaker runs to this node
+  bool has_probed = false;    // since Pacemaker may have forgotten that migration
   std::int64_t left_s = 0;    // since when it is on a node that has left, and unseen
   std::int64_t held_s = 0;    // since when it has our hold
   std::int64_t marked_s = 0;  // ... or our constraint
@@ -158,6 +161,8 @@ struct GuestMemory {
   EvacuationTries tries{};
   EvacuationTries tries_if_committed{};  // the last decision
 
+  // Each change of the cluster needs a look at once.
+  constexpr bool is_alert() const { return review.is_open() || senders != 0; }
   constexpr void forget_attempts() {
     retry = {};
     attempts = 0;

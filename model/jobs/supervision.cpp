@@ -45,10 +45,14 @@ class Supervisor : GuestLook {
   void run(bool job_gets_ahead) {
     note_request(*this);
     note_times();
+    note_senders();
     if (local.is_calling) return;
     if (local.ended.call == Call::reconcile && !local.ended.ok)
       memory.sweep_s = std::min(memory.sweep_s, now_s + 60);
-    if (look.host.leave) {
+    if (!memory.review.is_open() && may_be_forgotten() && !memory.has_probed && s.is_quorate) {
+      // Pacemaker probes a guest before it stops the storage that the guest needs.
+      call(Call::probe_here);
+    } else if (look.host.leave) {
       prepare_leave(*this);
     } else if ((look.host.self != no_node && !look.supervises()) || settings.job.is_ahead() ||
                job_gets_ahead) {
@@ -105,6 +109,32 @@ class Supervisor : GuestLook {
     if (is_held() || state.has_refused)
       look.decision.look_within(is_here() ? alert_look_s : waiting_look_s);
     if (local.history.needs_attention()) look.decision.look_within(waiting_look_s);
+  }
+
+  // Until migrate_from, only the source's history tells Pacemaker that the guest may be here. A
+  // fencing erases that, and a new DC may never hear of it.
+  bool may_be_forgotten() const {
+    for (Node n = 0; n < s.node_count(); ++n) {
+      if (has(memory.senders, n) && !s.is_member(n)) return true;
+    }
+    return memory.senders != 0 && (state.nodes & memory.senders) == 0 && !is_here() &&
+           !state.is_migrating && !state.is_unprobed;
+  }
+
+  void note_senders() {
+    const Node self = look.host.self;
+    if (local.ended.call == Call::probe_here) memory.has_probed = local.ended.ok;
+    if (!s.is_member(self) || has_job() || local.history.was_seen || local.history.is_sending) {
+      memory.senders = 0;
+    } else if (state.sent_to == self || (state.is_migrating && is_here()) ||
+               (s.plan[r].is_live && has(s.plan[r].starts_on, self))) {
+      memory.senders |= state.nodes & ~only(self);
+    } else if (memory.has_probed ||
+               !(may_be_forgotten() || state.is_migrating || state.is_unprobed)) {
+      memory.senders = 0;
+    }
+    if (!may_be_forgotten()) memory.has_probed = false;
+    if (memory.senders != 0) look.decision.look_within(alert_look_s);
   }
 
   void note_end(ReviewStage stage) {

@@ -212,6 +212,35 @@ TEST_F(Supervision, AMigrationThatBeginsUnderTheHoldGivesWayToo) {
   EXPECT_THAT(times_of(Call::abort_migration, 120), testing::Not(IsEmpty()));
 }
 
+TEST_F(Supervision, TheTargetHasAGuestProbedOnceTheSourceOfItsMigrationIsLost) {
+  guest().nodes = 2;
+  guest().sent_to = 0;
+  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  // The fencing has erased the migration before the next look.
+  guest() = {};
+  s.nodes[1].is_member = false;
+  s.is_quorate = false;
+  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  s.is_quorate = true;
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+}
+
+TEST_F(Supervision, TheTargetHasAGuestProbedThatPacemakerListsOnNeitherSide) {
+  guest().nodes = 2;
+  guest().sent_to = 0;
+  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  guest() = {.nodes = 4};
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+}
+
+TEST_F(Supervision, TheSourceKeepsItsHistoryIfTheTargetIsLost) {
+  local().history.note(Method::probe, Result::success, Reason::healthy);
+  guest().nodes = 3;
+  guest().is_migrating = true;
+  s.nodes[1].is_member = false;
+  EXPECT_THAT(times_of(Call::probe_here, 100), IsEmpty());
+}
+
 TEST_F(Supervision, ARefusalIsClearedByAnotherNodeIfItLasts) {
   guest().nodes = 2;
   guest().has_refused = true;

@@ -33,9 +33,11 @@ struct MigrationTable : TableOf<MigrationTable> {
     const bool live = c.setting.failover == FailoverType::migrate_live;
     out.push(StartMigration{c.source, c.target, live, c.post_copy});
   }
-  // Whoever had paused the guest has changed their mind.
+  // Whoever had paused the guest has changed their mind. libvirt pauses only a running guest for
+  // its copy.
   static void note_resume(Context& c, Outbox&, const Observed& e) {
-    if (classify(e.seen) == Seen::executing) c.suspended = false;
+    if (classify(e.seen) == Seen::executing || e.seen.pause == PauseReason::migration)
+      c.suspended = false;
   }
   static void note_end(Context& c, Outbox&, const Migrated& e) {
     c.just_copied = c.setting.resumes_first && !c.suspended && e.outcome == CallOutcome::ok;

@@ -95,12 +95,13 @@ constexpr bool has_dependencies(std::span<const Dependency> all, std::size_t res
   });
 }
 
-// It is held with another guest, or is about to be: it must run beside one that we hold.
+// It is held with another guest, or is about to be: it must run beside or after one that we hold.
 template <class HoldAt>
 constexpr bool follows_held_guest(std::span<const Dependency> all, std::size_t guest,
                                   const HoldAt& hold_at) {
   return hold_at(guest) == Hold::dependency || std::ranges::any_of(all, [&](const Dependency& d) {
-           return d.dependent == guest && d.tie == Tie::colocation && is_ours(hold_at(d.needed));
+           return d.dependent == guest && d.tie != Tie::optional_order &&
+                  is_ours(hold_at(d.needed));
          });
 }
 

@@ -155,8 +155,10 @@ struct PacemakerActions {
           a.op == pacemaker::Op::migrate_to && !has_job && has_timed_service(w) &&
           w.pacemaker.cluster.placement != pacemaker::PlacementStrategy::by_count;
     }
-    if (w.has_service && a.op == pacemaker::Op::migrate_to)
+    if (w.has_service && a.op == pacemaker::Op::migrate_to) {
       note_news(w, a.node, News::attention, s.deeds);
+      note_news(w, a.target, News::attention, s.deeds);
+    }
     w.began_s[there.domain][index(a.node)] = w.now_s;
   }
   void operator()(const pacemaker::Kill& a) const {
@@ -227,7 +229,9 @@ void notify_services(W& w, const pacemaker::Event& event, bool has_other_members
     const bool is_outdated =
         changes_configuration(event) ||
         (has_other_members && std::ranges::count(w.loops[index(n)].changes_hold, true) != 0);
-    note_news(w, n, is_outdated ? News::configuration : News::status, deeds);
+    // One side gets another DC then, which wakes a service as a change of the configuration does.
+    const bool has_merged = std::holds_alternative<pacemaker::Healed>(event);
+    note_news(w, n, is_outdated || has_merged ? News::configuration : News::status, deeds);
     if (!is_outdated || !w.jobs[index(n)].has_decided) continue;
     drop_decision(w, n);
     deeds.touch(0);

@@ -403,6 +403,9 @@ void prepare_controller(W& w, const Choice& c, Deeds& deeds) {
   if (w.waits_for_events && c.kind == Kind::land && is_probe(run.method) &&
       ((appearance_of(w, c.domain, c.node) ^ guest.monitored_as) & 0xffU) != 0)
     guest.monitored_as |= 0xffU;
+  // To this monitor libvirt was silent, so its next regular look sees something new.
+  if (w.waits_for_events && c.kind == Kind::lose && is_probe(run.method))
+    guest.monitored_as |= 3U << 8;
   // A stop is judged by its first request, also if that is lost: it cannot be refused afterwards.
   if (c.kind == Kind::lose && !(w.has_service && run.method == pacemaker::Op::stop)) return;
   if (is_of_service(run.method)) {

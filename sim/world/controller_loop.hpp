@@ -29,8 +29,9 @@ bool is_concerned(const W& w, NodeId n) {
     if (control.request.exists() && (source == n || source == NodeId::none ||
                                      undecided_nodes(w).contains(source) || !is_member(w, source)))
       return true;
+    const GuestInProcess& guest = control.nodes[index(n)].service;
     return control.hold != node::Hold::none || control.has_refused || control.is_restarting ||
-           control.nodes[index(n)].service.ended.call != jobs::Call::none;
+           guest.ended.call != jobs::Call::none || guest.memory.is_alert();
   };
   return w.stopping.contains(n) || std::ranges::any_of(w.controls, has_mark) || may_lead(w, n);
 }

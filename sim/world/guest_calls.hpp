@@ -35,6 +35,7 @@ struct GuestCall {
       case jobs::Call::abort_migration: return abort_migration();
       case jobs::Call::send_shutdown: return send_shutdown();
       case jobs::Call::refresh: return erase(pacemaker::Erasure::refresh);
+      case jobs::Call::probe_here: return erase(pacemaker::Erasure::node_refresh);
       case jobs::Call::forget_node: return erase(pacemaker::Erasure::offline_history);
       case jobs::Call::restore_on_fail: restore_on_fail(w, domain, s); break;
       case jobs::Call::clear_fail_count: return erase(pacemaker::Erasure::fail_count);

@@ -35,7 +35,9 @@ HoldExcuse excuse_for_leaving(const W& w, unsigned domain, NodeId n) {
       host.stage > HostStage::clearing && (host.on_storage >> domain & 1U) != 0;
   if (hold_of(w, domain) != node::Hold::none) return was_overlooked ? none : unmanaged;
   const bool is_known = w.pacemaker.cells[domain][index(n)].role == pacemaker::Role::started;
-  return is_known || is_ahead_on(w, domain, n) ? none : moved_by_hand;
+  // No method brings a guest to a node without naming that in the claim.
+  const bool is_ours = is_ahead_on(w, domain, n) || w.domains[domain].newest.named().contains(n);
+  return is_known || is_ours ? none : moved_by_hand;
 }
 
 // S13

@@ -58,11 +58,17 @@ class JobSnapshot : public jobs::Snapshot {
     for (const NodeId n : NodeSet::first(w.node_count)) {
       configuration.nodes.push_back(
           {w.jobs[index(n)].drain, p.nodes[index(n)].standby, p.storage.reserved.contains(n)});
+      const bool is_online = pacemaker::is_online(p, n, side_);
+      const auto has_failed_stop = [n](const auto& cells) {
+        return cells[index(n)].failure == pacemaker::Failure::fence;
+      };
+      const bool is_unclean = pacemaker::is_unclean(p, n) ||
+                              (is_online && std::ranges::any_of(p.cells, has_failed_stop));
       nodes.push_back(
-          {.is_member = pacemaker::is_online(p, n, side_) && !pacemaker::is_unclean(p, n),
+          {.is_member = is_online && !is_unclean,
            .is_stopping = p.nodes[index(n)].shuts_down,
            .service = absent.contains(n) ? jobs::Service::absent : jobs::Service::running,
-           .is_unclean = pacemaker::is_unclean(p, n),
+           .is_unclean = is_unclean,
            .is_pending = p.nodes[index(n)].is_pending});
     }
     for (unsigned d = 0; d < w.domain_count; ++d) add_guest(d);

@@ -100,6 +100,7 @@ GuestCallResult result_of(const GuestCallOrder& o) {
     }
     case Call::send_shutdown: return unless_failed(shut_down_copies(o));
     case Call::refresh: return unless_failed(crm.refresh(resource).note);
+    case Call::probe_here: return unless_failed(crm.refresh_on(resource, o.self).note);
     case Call::forget_node: return unless_failed(forget_left_node(o));
     case Call::restore_on_fail:
       return unless_failed(pacemaker::restore_on_fail(crm.within(10'000).cib(), resource));

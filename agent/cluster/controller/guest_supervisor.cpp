@@ -45,7 +45,7 @@ bool GuestSupervisor::collect_ended() {
 bool GuestSupervisor::is_at_work() const {
   return std::ranges::any_of(guests_, [](const auto& one) {
     const Guest& guest = one.second;
-    return guest.call.valid() || guest.ended.call != Call::none || guest.memory.review.is_open();
+    return guest.call.valid() || guest.ended.call != Call::none || guest.memory.is_alert();
   });
 }
 

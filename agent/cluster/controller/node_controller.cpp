@@ -498,7 +498,8 @@ bool NodeController::look() {
   if (decision.delays_leave) {
     const std::string id = s.id_of(*decision.delays_leave);
     const std::string& trouble = supervisor_[id].trouble;
-    delay_ = id + " may still be held" + (trouble.empty() ? "" : ": " + trouble);
+    delay_ = id + " may still be held, or on its way to this node" +
+             (trouble.empty() ? "" : ": " + trouble);
   }
   next_look_ = in_seconds(decision.look_s);
   if (decision.wake_s != 0) next_look_ = std::min(next_look_, at_uptime(decision.wake_s));
