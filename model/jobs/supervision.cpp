@@ -124,7 +124,8 @@ class Supervisor : GuestLook {
   void note_senders() {
     const Node self = look.host.self;
     if (local.ended.call == Call::probe_here) memory.has_probed = local.ended.ok;
-    if (!s.is_member(self) || has_job() || local.history.was_seen || local.history.is_sending) {
+    const bool may_be_target = state.kind == ResourceKind::guest && s.is_member(self);
+    if (!may_be_target || has_job() || local.history.was_seen || local.history.is_sending) {
       memory.senders = 0;
     } else if (state.sent_to == self || (state.is_migrating && is_here()) ||
                (s.plan[r].is_live && has(s.plan[r].starts_on, self))) {

@@ -28,8 +28,7 @@ struct StopOrder {
   // As pending. Otherwise on-fail could be restored before Pacemaker hears of the failure.
   bool is_recorded = true;
   bool can_block = true;  // an administrator's on-fail may take precedence over ours
-  // See follows_held_guest(). That guest's failures spoil the forecast, and this one could not
-  // start anywhere else.
+  // See follows_held_guest(). That guest's failures, or its refresh, spoil the forecast.
   bool is_held_with_other = false;
   bool has_traces = true;  // of its own failure or migration, in Pacemaker's history
   // With the guest in place, another one is shut down to make way for one that is down.

@@ -34,7 +34,8 @@ void add_migrations_of_pacemaker(pugi::xml_node cib, JobList& list) {
 
 }  // namespace
 
-JobList list_jobs(pugi::xml_node configuration) {
+JobList list_jobs(pugi::xml_node cib) {
+  const pugi::xml_node configuration = cib.child("configuration");
   JobList list;
   const std::map<std::string, jobs::Drain> drains = pacemaker::drains_in(configuration);
   for (const auto& [node, drain] : drains) {
@@ -68,7 +69,7 @@ JobList list_jobs(pugi::xml_node configuration) {
                                      mark.requester, request.id));
   }
   std::ranges::stable_sort(list.jobs, {}, &ListedJob::id);
-  add_migrations_of_pacemaker(configuration.parent(), list);
+  add_migrations_of_pacemaker(cib, list);
   return list;
 }
 
@@ -76,7 +77,7 @@ std::optional<JobList> ask_jobs(const CrmClient& crm) {
   const CommandRun answer = crm.cib().query();
   pugi::xml_document document;
   if (!answer.succeeded() || !document.load_string(answer.output.c_str())) return std::nullopt;
-  return list_jobs(document.child("cib").child("configuration"));
+  return list_jobs(document.child("cib"));
 }
 
 std::string to_text(const JobList& list) {

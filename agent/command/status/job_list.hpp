@@ -30,7 +30,7 @@ struct JobList {
   std::vector<ListedJob> jobs{};  // the oldest first
 };
 
-JobList list_jobs(pugi::xml_node configuration);
+JobList list_jobs(pugi::xml_node cib);
 // Nothing: Pacemaker does not answer.
 std::optional<JobList> ask_jobs(const CrmClient& crm);
 

@@ -17,7 +17,7 @@ TEST(JobList, CreditsEachJobToItsOwnRequestOrToItsDrain) {
     <primitive id="db"><meta_attributes><nvpair name="xvm-job" value="stop queued n2 -"/>
       <nvpair name="xvm-request" value='{"id":3,"user":"old","node":"n2","at_ms":1,"reason":""}'/>
     </meta_attributes></primitive></resources></configuration>)"));
-  const JobList list = list_jobs(cib.child("configuration"));
+  const JobList list = list_jobs(cib);
   std::vector<std::string> credits;
   for (const ListedJob& job : list.jobs) credits.push_back(job.goal + " by " + job.user);
   EXPECT_THAT(credits, testing::ElementsAre("stop by ", "drain by root", "evacuate by root"));
@@ -34,7 +34,7 @@ TEST(JobList, HasEachOpenRequestOnce) {
     <primitive id="db"><meta_attributes><nvpair name="xvm-guest-request" value="cancel n1 n2 id=9"/>
       <nvpair name="xvm-requester" value='{"id":9,"user":"root","node":"n2","at_ms":1,"reason":""}'/>
     </meta_attributes></primitive></resources></configuration>)"));
-  const JobList list = list_jobs(cib.child("configuration"));
+  const JobList list = list_jobs(cib);
   EXPECT_EQ(list.jobs.size(), 2U);
   EXPECT_THAT(to_text(list), testing::ContainsRegex("9 +db +cancel +requested +n1 +n2 .*by root"));
 }
@@ -47,7 +47,7 @@ TEST(JobList, HasAMigrationThatPacemakerRunsByItself) {
     </lrm_resource><lrm_resource id="db" provider="ha-xvm">
       <lrm_rsc_op operation="migrate_to" op-status="0" migrate_source="n1" migrate_target="n2"/>
     </lrm_resource></lrm_resources></lrm></node_state></status></cib>)"));
-  const JobList list = list_jobs(cib.child("cib").child("configuration"));
+  const JobList list = list_jobs(cib.child("cib"));
   EXPECT_EQ(list.jobs.size(), 1U);
   EXPECT_THAT(to_text(list), testing::ContainsRegex("web +migrate +by-pacemaker +n1 +n2"));
 }
