@@ -117,21 +117,23 @@ class Supervisor : GuestLook {
     for (Node n = 0; n < s.node_count(); ++n) {
       if (has(memory.senders, n) && !s.is_member(n)) return true;
     }
-    return memory.senders != 0 && (state.nodes & memory.senders) == 0 && !is_here() &&
-           !state.is_migrating && !state.is_unprobed;
+    if (memory.senders == 0 || is_here()) return false;
+    // In standby, a new DC would stop the storage before any controller could react.
+    if (state.is_migrating) return !s.is_open(look.host.self);
+    return (state.nodes & memory.senders) == 0 && !state.is_unprobed;
   }
 
   void note_senders() {
     const Node self = look.host.self;
     if (local.ended.call == Call::probe_here) memory.has_probed = local.ended.ok;
-    const bool may_be_target = state.kind == ResourceKind::guest && s.is_member(self);
-    if (!may_be_target || has_job() || local.history.was_seen || local.history.is_sending) {
-      memory.senders = 0;
-    } else if (state.sent_to == self || (state.is_migrating && is_here()) ||
-               (s.plan[r].is_live && has(s.plan[r].starts_on, self))) {
+    const bool may_be_target = state.kind == ResourceKind::guest && s.is_member(self) &&
+                               !has_job() && !local.history.was_seen && !local.history.is_sending;
+    const bool is_sent_here = state.sent_to == self || (state.is_migrating && is_here()) ||
+                              (s.plan[r].is_live && has(s.plan[r].starts_on, self));
+    const bool is_in_doubt = may_be_forgotten() || state.is_migrating || state.is_unprobed;
+    if (may_be_target && is_sent_here) {
       memory.senders |= state.nodes & ~only(self);
-    } else if (memory.has_probed ||
-               !(may_be_forgotten() || state.is_migrating || state.is_unprobed)) {
+    } else if (!may_be_target || memory.has_probed || !is_in_doubt) {
       memory.senders = 0;
     }
     if (!may_be_forgotten()) memory.has_probed = false;

@@ -4,6 +4,7 @@
 #pragma once
 
 #include "model/jobs/snapshot.hpp"
+#include "sim/world/resource_history.hpp"
 #include "sim/world/rules.hpp"
 
 #include <algorithm>
@@ -96,7 +97,7 @@ void reserve_capacity(W& w, unsigned side, unsigned domain, NodeId home) {
     const std::string guest = std::to_string(d);
     const NodeSet nodes = d == domain && home != NodeId::none
                               ? NodeSet::of(home)
-                              : status_of(w.pacemaker, side, pacemaker::resource_at(d)).active;
+                              : status_of(w.pacemaker, side, resource_at(d)).active;
     for (const NodeId n : nodes) facts.places[guest].insert(std::to_string(index(n)));
     if (!w.pacemaker.resources[d].managed) facts.unmanaged_guests.insert(guest);
   }
