@@ -20,7 +20,7 @@ for rare in 'jobs host-shutdown S16' 'varied guest-locks-up L6'; do
 done
 echo "$report"
 # Among all faults, this one comes only once in 10,000 seeds.
-kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 601..1200) ||
+kills=$(cd ../.. && "$1" run --setup protect --fault agent-kill --seeds 1201..1800) ||
   { echo "$kills" && exit 1; }
 grep -q '^refusals killed between their writes' <<<"$kills" ||
   { echo 'no seed has killed a refusal between its writes' && exit 1; }
