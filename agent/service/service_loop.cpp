@@ -29,7 +29,7 @@ void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
   }
   NodeUpkeep upkeep(setup.locations, setup.programs, setup.tell);
   NodeController controller(setup, std::move(find_losses));
-  const Cibadmin cib = setup.programs.crm.within(2'000).cib();
+  const CrmClient crm = setup.programs.crm.within(2'000);
   const std::string incoming = pacemaker::path_of_migrations_to(setup.self);
   bool is_target = false;
   Deadline next_look;
@@ -42,7 +42,7 @@ void run_service(ControllerSetup setup, FindStorageLosses find_losses) {
     if (woken == CibWatch::End::interrupted) look_by(Clock::now() + 100ms);
     if (has_passed(next_tick)) {
       // Pacemaker may begin a migration without any change of the configuration.
-      const bool was_target = std::exchange(is_target, cib.has(incoming));
+      const bool was_target = std::exchange(is_target, crm.cib().has(incoming));
       const bool has_news = controller.exchange_reports() || (is_target && !was_target);
       if (upkeep.tick(controller.snapshot().schedule().status) || has_news)
         look_by(controller.rested());
