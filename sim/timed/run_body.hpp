@@ -179,14 +179,10 @@ std::int64_t Course<W>::due_us(const Choice& c) {
 
 template <class W>
 std::int64_t Course<W>::turn_due_us(const Choice& c) {
-  const bool is_long = options_.formation.domains[c.domain].has_long_copy && is_copy(c);
-  std::int64_t length_us = is_long ? latency_.between(120 * second, 240 * second)
-                                   : latency_.of_turn(static_cast<fakes::Turn>(c.detail),
-                                                      static_cast<fakes::Phase>(c.slot));
-  // A copy that outlasts the shortest timeout is a fault, and ends with the storm like the others.
-  const bool is_calm = now_us_ >= std::int64_t{options_.storm_s} * second;
-  if (is_calm && is_copy(c) && !is_long && options_.slow_copies == 1)
-    length_us = std::min(length_us, 10 * second);
+  const std::int64_t length_us =
+      options_.formation.domains[c.domain].has_long_copy && is_copy(c)
+          ? latency_.between(120 * second, 240 * second)
+          : latency_.of_turn(static_cast<fakes::Turn>(c.detail), static_cast<fakes::Phase>(c.slot));
   if (is_copy(c)) copies_[c.domain].expect_end_in(length_us);
   return now_us_ + length_us;
 }

@@ -11,7 +11,8 @@ LAB=${XVM_TEST_LAB:-lost-source-$$}
 
 guest_arrives_unreported() {
   remember
-  # Otherwise app would be restarted with db, which fails over.
+  # app must not be restarted with db, which fails over. Ordered before db, its stop on the target
+  # waits for the fencing, which is delayed so that the standby aborts that transition.
   on n1 xvm rule remove after app db
   on n1 xvm rule add after db app
   on n1 crm_resource --resource fencing --set-parameter pcmk_delay_base --parameter-value 10s
