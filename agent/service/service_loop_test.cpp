@@ -151,6 +151,22 @@ TEST_F(ServiceLoop, EndsAHoldThatNeedsAGuestWhichHasJustStartedOnItsStoppingNode
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("is-managed")));
 }
 
+TEST_F(ServiceLoop, WaitsForAMigrationToItsStoppingNodeAlthoughNothingIsHeld) {
+  this_node_is("n2");
+  std::string told;
+  tell = [&](const std::string& line) { told = line; };
+  release_holds(setup(), 180);
+  EXPECT_EQ(told, "");
+  cluster.run(R"(sed -i '/operation="start"/a <lrm_rsc_op id="sending" operation="migrate_to" )"
+              R"(call-id="9" op-status="-1" rc-code="193" interval="0" migrate_source="n1" )"
+              R"(migrate_target="n2"/>' cib)");
+  // The wait for a running action counts only up to the host's deadline.
+  programs.systemctl = script("systemctl", R"([ $1 = show ] || exec echo 1 pacemaker.service stop
+    printf 'ActiveState=deactivating\nActiveExitTimestampMonotonic=1\nTimeoutStopUSec=1s\n')");
+  release_holds(setup(), 180);
+  EXPECT_THAT(told, HasSubstr("web-rs is still migrating to this node"));
+}
+
 TEST_F(ServiceLoop, DoesNotTakeAnUnreadableConfigurationForOneWithoutHolds) {
   this_node_is("n1");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");

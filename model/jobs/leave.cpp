@@ -18,6 +18,7 @@ bool is_incoming(const Look& look, Resource r) {
   const LocalGuest& local = look.host.guests[r];
   if (local.memory.senders == 0) return false;
   if (local.is_calling || look.decision.guests[r].call == Call::probe_here) return true;
+  if (!look.s.is_member(look.host.self)) return true;
   const ResourceState& state = look.s.resources[r];
   return state.is_migrating && state.is_managed && !state.is_failed && !local.memory.has_probed;
 }

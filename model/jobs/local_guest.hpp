@@ -134,6 +134,7 @@ struct GuestMemory {
   Nodes nodes = 0;  // at the last look
   node::Place place = node::Place::nowhere;
   Nodes senders = 0;          // of a migration that Pacemaker runs to this node
+  Nodes lost_senders = 0;     // as of the last look
   bool has_probed = false;    // since Pacemaker may have forgotten that migration
   std::int64_t left_s = 0;    // since when it is on a node that has left, and unseen
   std::int64_t held_s = 0;    // since when it has our hold

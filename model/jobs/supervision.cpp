@@ -49,7 +49,8 @@ class Supervisor : GuestLook {
     if (local.is_calling) return;
     if (local.ended.call == Call::reconcile && !local.ended.ok)
       memory.sweep_s = std::min(memory.sweep_s, now_s + 60);
-    if (!memory.review.is_open() && may_be_forgotten() && !memory.has_probed && s.is_quorate) {
+    if (!memory.review.is_open() && may_be_forgotten() && !memory.has_probed &&
+        s.is_member(look.host.self)) {
       // Pacemaker probes a guest before it stops the storage that the guest needs.
       call(Call::probe_here);
     } else if (look.host.leave) {
@@ -111,12 +112,18 @@ class Supervisor : GuestLook {
     if (local.history.needs_attention()) look.decision.look_within(waiting_look_s);
   }
 
+  Nodes lost_senders() const {
+    Nodes lost = 0;
+    for (Node n = 0; n < s.node_count(); ++n) {
+      if (has(memory.senders, n) && !s.is_member(n)) lost |= only(n);
+    }
+    return lost;
+  }
+
   // Until migrate_from, only the source's history tells Pacemaker that the guest may be here. A
   // fencing erases that, and a new DC may never hear of it.
   bool may_be_forgotten() const {
-    for (Node n = 0; n < s.node_count(); ++n) {
-      if (has(memory.senders, n) && !s.is_member(n)) return true;
-    }
+    if (lost_senders() != 0) return true;
     if (memory.senders == 0 || is_here()) return false;
     // In standby, a new DC would stop the storage before any controller could react.
     if (state.is_migrating) return !s.is_open(look.host.self);
@@ -126,8 +133,13 @@ class Supervisor : GuestLook {
   void note_senders() {
     const Node self = look.host.self;
     if (local.ended.call == Call::probe_here) memory.has_probed = local.ended.ok;
-    const bool may_be_target = state.kind == ResourceKind::guest && s.is_member(self) &&
-                               !has_job() && !local.history.was_seen && !local.history.is_sending;
+    if (memory.senders != 0) look.decision.look_within(alert_look_s);
+    // While a DC is elected no node is a member, and the status tells nothing.
+    if (!s.is_member(self)) return;
+    // An earlier probe may have run before the guest arrived.
+    if ((lost_senders() & ~memory.lost_senders) != 0) memory.has_probed = false;
+    const bool may_be_target = state.kind == ResourceKind::guest && !has_job() &&
+                               !local.history.was_seen && !local.history.is_sending;
     const bool is_sent_here = state.sent_to == self || (state.is_migrating && is_here()) ||
                               (s.plan[r].is_live && has(s.plan[r].starts_on, self));
     const bool is_in_doubt = may_be_forgotten() || state.is_migrating || state.is_unprobed;
@@ -136,6 +148,7 @@ class Supervisor : GuestLook {
     } else if (!may_be_target || memory.has_probed || !is_in_doubt) {
       memory.senders = 0;
     }
+    if (!local.is_calling) memory.lost_senders = lost_senders();
     if (!may_be_forgotten()) memory.has_probed = false;
     if (memory.senders != 0) look.decision.look_within(alert_look_s);
   }

@@ -219,9 +219,20 @@ TEST_F(Supervision, TheTargetHasAGuestProbedOnceTheSourceOfItsMigrationIsLost) {
   // The fencing has erased the migration before the next look.
   guest() = {};
   s.nodes[1].is_member = false;
-  s.is_quorate = false;
+  s.nodes[0].is_member = false;  // until a DC is elected
   EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
-  s.is_quorate = true;
+  s.nodes[0].is_member = true;
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+}
+
+TEST_F(Supervision, ATargetInStandbyHasTheGuestProbedAndAgainWhenTheSourceIsLost) {
+  guest().nodes = 2;
+  guest().sent_to = 0;
+  guest().is_migrating = true;
+  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  s.configuration.nodes[0].is_in_standby = true;
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+  s.nodes[1].is_member = false;
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
 }
 

@@ -1,16 +1,11 @@
 #include "agent/command/host/hold_release.hpp"
 
-#include "agent/cluster/node/marks.hpp"
-
 #include <algorithm>
 
 namespace xvm::agent {
 
 void release_holds(const ControllerSetup& setup, std::int64_t timeout_s) {
   const CrmClient& crm = setup.programs.crm;
-  const std::optional<Marks> marks = read_marks(crm);
-  if (marks && marks->holds.empty() && marks->dependencies.empty() && marks->refusals.empty())
-    return;
   const std::int64_t longest_s =
       host_shutdown(setup.programs).value_or(node::HostShutdown{}).holds_s();
   NodeController controller(without_jobs(setup));
