@@ -494,6 +494,12 @@ PlannedChange plan_change(const Snapshot& s, const Change& change) {
   return ChangePlanner(s, change).plan();
 }
 
+bool needs_controller(const Change& change, const PlannedChange& plan) {
+  return change.command == Command::restart || change.command == Command::migrate ||
+         (change.command == Command::stop && change.is_forced &&
+          plan.submission == Submission::queued);
+}
+
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan) {
   if (change.command == Command::cancel_migration) return {};

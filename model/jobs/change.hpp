@@ -82,6 +82,9 @@ PlannedChange plan_change(const Snapshot& s, const Change& change);
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan);
 
+// Pacemaker alone would leave the guest off, held, or running.
+bool needs_controller(const Change& change, const PlannedChange& plan);
+
 // Pacemaker itself would copy that guest or shut it down, and recover nothing meanwhile.
 bool is_in_transition(const Snapshot& s, const PlannedChange& plan, const Plan& effects,
                       Resource guest);

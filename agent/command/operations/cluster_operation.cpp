@@ -22,14 +22,6 @@ std::string state_word(const CrmResource& resource) {
   return resource.failed ? "failed" : "running";
 }
 
-// Pacemaker alone would leave the guest off, held, or running.
-bool needs_controller(const jobs::Change& change, const jobs::PlannedChange& plan) {
-  using jobs::Command;
-  return change.command == Command::restart || change.command == Command::migrate ||
-         (change.command == Command::stop && change.is_forced &&
-          plan.submission == jobs::Submission::queued);
-}
-
 }  // namespace
 
 ClusterOperation::ClusterOperation(OperationOrder order)
