@@ -70,7 +70,7 @@ class Judgement {
   // A batch gets its targets in advance. Its copies then follow each other while Pacemaker is busy
   // with the earlier ones, and the configuration must not change.
   bool has_slot(Node n) const {
-    constexpr unsigned advance = 8;
+    constexpr unsigned advance = 32;
     unsigned load = 0;
     Nodes sharing = 0;
     for (const ResourceSettings& other : step_.next.resources) {

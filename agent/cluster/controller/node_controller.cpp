@@ -28,6 +28,9 @@ namespace {
 // Of the time that a reading has taken. Every timer of the controller can be that late.
 constexpr int rest_per_reading = 8;
 constexpr auto longest_rest = 3s;
+// While services work, a command's readings only serve its report of the progress.
+constexpr int report_per_reading = 50;
+constexpr auto longest_report_pause = 10s;
 
 std::string_view reason_of(jobs::Objection objection) {
   switch (objection) {
@@ -79,6 +82,7 @@ std::string NodeController::read() {
   snapshot_ = std::move(next);
   const auto now = CibWatch::Clock::now();
   rested_ = std::min(now + rest_per_reading * (now - began), now + longest_rest);
+  next_report_ = std::min(now + report_per_reading * (now - began), now + longest_report_pause);
   read_s_ = uptime_s();
   snapshot_->on_answer = [this] { show_life(); };
   show_life();
@@ -144,6 +148,7 @@ void NodeController::await_news(Deadline latest) {
   if (working_.empty() && (requested_.empty() || stands_in_))
     return (void)cib_.await(CibPart::whole, latest, rested_);
   // The scheduler competes with the migrations for the CPU.
+  if (!stands_in_) latest = std::max(latest, next_report_);
   const std::pair before{working_, requested_};
   while (cib_.await(CibPart::configuration, latest) == CibWatch::End::change &&
          CibWatch::Clock::now() < latest && ask_sources() &&
@@ -498,7 +503,8 @@ bool NodeController::look() {
   if (decision.delays_leave) {
     const std::string id = s.id_of(*decision.delays_leave);
     const std::string& trouble = supervisor_[id].trouble;
-    delay_ = id + " may still be held, or on its way to this node" +
+    const bool is_incoming = host.guests[*decision.delays_leave].memory.senders != 0;
+    delay_ = id + (is_incoming ? " is still migrating to this node" : " may still be held") +
              (trouble.empty() ? "" : ": " + trouble);
   }
   next_look_ = in_seconds(decision.look_s);

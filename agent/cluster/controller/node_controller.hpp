@@ -138,6 +138,7 @@ class NodeController {
   bool has_reviewed_ = false;
   Deadline next_look_{};
   Deadline rested_{};
+  Deadline next_report_{};
   std::string last_error_;
 };
 
