@@ -37,6 +37,16 @@ TEST(MonitorDuringJob, LooksAgainWhenTheLeaseOrItsMethodEndsOrAReportIsDue) {
   EXPECT_TRUE(monitor_looks_again(stopped, now));
 }
 
+TEST(MonitorDuringJob, AProbeReportsTheGuestOnATargetWithoutQuorum) {
+  MonitorView view{
+      .here = Seen::executing, .is_probe = true, .job = JobState::migrating, .is_target = true};
+  EXPECT_EQ(reported(view, Result::success), Result::not_running);
+  view.is_quorate = false;
+  EXPECT_EQ(reported(view, Result::success), Result::success);
+  view.here = Seen::incomplete;
+  EXPECT_EQ(reported(view, Result::success), Result::not_running);
+}
+
 TEST(MonitorDuringJob, ReportsAGuestThatFailsOnTheSource) {
   EXPECT_EQ(reported({{Lease::migration}, Copy::at_source, Seen::dead}, Result::unhealthy),
             Result::unhealthy);

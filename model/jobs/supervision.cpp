@@ -4,6 +4,7 @@
 #include "model/jobs/guest_request.hpp"
 #include "model/jobs/hold_review.hpp"
 #include "model/jobs/leave.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <algorithm>
 
@@ -124,9 +125,13 @@ class Supervisor : GuestLook {
   // fencing erases that, and a new DC may never hear of it.
   bool may_be_forgotten() const {
     if (lost_senders() != 0) return true;
+    // Without quorum no job can be told, and its reservation only delays the stop of the storage.
+    const Node self = look.host.self;
+    if (!s.is_quorate && settings.job.may_have_arrived_on(self) && loses_reservation(s, self))
+      return !is_here();
     if (memory.senders == 0 || is_here()) return false;
     // In standby, a new DC would stop the storage before any controller could react.
-    if (state.is_migrating) return !s.is_open(look.host.self);
+    if (state.is_migrating) return !s.is_open(self);
     return (state.nodes & memory.senders) == 0 && !state.is_unprobed;
   }
 

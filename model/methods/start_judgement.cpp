@@ -65,11 +65,11 @@ Verdict retire_leftovers(const StartView& v, NodeSet others) {
   return std::nullopt;
 }
 
-// The last claim that this node has read names it as the far end of a migration. The source may
-// have run on past that copy, and whoever resumed it would write old data to the disks.
+// The copy has come since Pacemaker looked, or this node last knew itself as the far end of a
+// migration. The source may have run on past it, and a resume would write old data to the disks.
 bool was_sent_here(const Setting& setting) {
   const Claim& known = setting.last_seen;
-  return known.other == setting.self ||
+  return setting.was_absent || known.other == setting.self ||
          (known.state == ClaimState::condemned && known.owner == setting.self);
 }
 

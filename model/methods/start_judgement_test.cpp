@@ -302,9 +302,10 @@ TEST(JudgeStart, RemovesOnlyACrashedCopyFromANodeThatHasLeftPacemaker) {
 }
 
 TEST(JudgeStart, AdoptsNoPausedCopyThatAMigrationHasSentHere) {
-  const auto move_after = [](const Claim& lost) {
+  const auto move_after = [](const Claim& lost, bool was_absent = false) {
     Setting setting{.self = self, .nodes = NodeSet::of(self).with(peer)};
     setting.last_seen = lost;
+    setting.was_absent = was_absent;
     Survey survey;
     survey.ask(setting.nodes);
     survey.note(self, {.activity = Activity::paused, .pause = PauseReason::user});
@@ -318,6 +319,7 @@ TEST(JudgeStart, AdoptsNoPausedCopyThatAMigrationHasSentHere) {
   EXPECT_EQ(move_after(held_after_migration({}, self, peer, false)), StartMove::take);
   EXPECT_EQ(move_after(moving({}, self, peer)), StartMove::take);
   EXPECT_EQ(move_after({}), StartMove::take);
+  EXPECT_EQ(move_after({}, true), StartMove::condemn);
 }
 
 }  // namespace

@@ -61,6 +61,7 @@ struct Shape<Setting> {
       LaterField{"doubts_claim"sv, &Setting::doubts_claim},
       LaterField{"may_refuse"sv, &Setting::may_refuse},
       LaterField{"destroy_owed"sv, &Setting::destroy_owed},
+      LaterField{"was_absent"sv, &Setting::was_absent},
       LaterField{"plugin_retries"sv, &Setting::plugin_retries},
       LaterField{"plugin_failures"sv, &Setting::plugin_failures}};
 };

@@ -86,6 +86,7 @@ struct Setting {
   bool doubts_claim = false;     // stop, reconcile: there may be a migration that it does not show
   bool may_refuse = false;       // stop: Pacemaker asks, and no monitor has found the guest failed
   bool destroy_owed = false;     // stop, node-local debt: a failed migration may have left a copy
+  bool was_absent = false;       // start: Pacemaker orders it, so it had found no guest here
   std::uint8_t plugin_retries = 0;   // probe: failures of the plugin in a row that restart nothing
   std::uint8_t plugin_failures = 0;  // probe, node-local: those in a row before this probe
 

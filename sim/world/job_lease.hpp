@@ -77,7 +77,8 @@ jobs::MonitorView monitor_view(const W& w, unsigned domain, NodeId n, Seen here)
           .copy = copy_known_to(w, domain, n),
           .here = here,
           .job = is_target || NodeId{job.source} == n ? job.state : jobs::JobState::done,
-          .is_target = is_target};
+          .is_target = is_target,
+          .is_quorate = may_act(w, w.pacemaker.nodes[index(n)].side)};
 }
 
 template <PacemakerWorld W>

@@ -145,6 +145,7 @@ Setting setting_for(const At<W>& at) {
   s.unknown_grace_over = notes.grace_over;
   s.release_owed = notes.release_owed;
   s.destroy_owed = PacemakerWorld<W> && s.method == Method::stop && !notes.copy_owed.empty();
+  if constexpr (PacemakerWorld<W>) s.was_absent = at.run().method == pacemaker::Op::start;
   s.last_seen = notes.last_seen;
   return s;
 }

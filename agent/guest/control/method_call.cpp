@@ -116,6 +116,7 @@ Setting setting_for(const Options& o, const Prepared& p) {
   s.inspects_domain = o.method == Method::start;
   s.doubts_claim = true;
   s.may_refuse = o.may_refuse;
+  s.was_absent = o.was_absent;
   s.has_plugin = !config.plugin_probe.empty() && !o.without_plugin;
   s.plugin_retries = static_cast<std::uint8_t>(config.plugin_failures - 1);
   s.plugin_failures = known.plugin_failures;

@@ -53,6 +53,7 @@ struct Options {
   std::optional<std::int64_t> graceful_ms{};  // none: 70 % of the budget (R11)
   std::string migrate_target{};               // hand-over: a name of the node list
   bool first_look = false;   // of a probe: no repeated one, but whether the domain is here at all
+  bool was_absent = false;   // see Setting
   bool adopts = false;       // start: by a person or a service, of a guest that runs
   bool may_refuse = false;   // stop: see Setting
   bool has_no_name = false;  // validate: the resource is not made yet, `resource` is no name

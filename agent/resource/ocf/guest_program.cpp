@@ -142,6 +142,7 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
   o.migrate_target = call.migrate_target;
   o.first_look = call.is_first_look();
   o.is_job = call.by_job;
+  o.was_absent = method == Method::start && call.by_cluster;
   if (method == Method::probe && call.by_cluster) {
     o.ask_job = [resource = call.resource, self = call.node, time](jobs::MonitorView& view) {
       // A probe that guesses wrong has Pacemaker find the guest twice, or not at all.
@@ -150,6 +151,8 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
       if (!mark) return;
       view.is_target = mark->target == self;
       view.job = view.is_target || mark->source == self ? mark->job.state : jobs::JobState::done;
+      if (view.is_probe && view.is_target)
+        view.is_quorate = !CrmClient{}.within(time.bound_ms(4'000)).lacks_quorum();
     };
   }
   o.may_refuse = method == Method::stop && call.by_cluster &&

@@ -67,6 +67,7 @@ xvm_pacemaker_script_test(typical_room 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(left_behind 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(slow_leave 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(lost_source 900 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(lost_quorum 900 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
   docs/manual/pacemaker.md)
 xvm_lab_test(pacemaker.placement.debian13 TIMEOUT_S 3000
