@@ -50,8 +50,7 @@ class Supervisor : GuestLook {
     if (local.is_calling) return;
     if (local.ended.call == Call::reconcile && !local.ended.ok)
       memory.sweep_s = std::min(memory.sweep_s, now_s + 60);
-    if (!memory.review.is_open() && may_be_forgotten() && !memory.has_probed &&
-        s.is_member(look.host.self)) {
+    if (!memory.review.is_open() && may_be_forgotten() && !memory.has_probed) {
       // Pacemaker probes a guest before it stops the storage that the guest needs.
       call(Call::probe_here);
     } else if (look.host.leave) {
@@ -139,7 +138,7 @@ class Supervisor : GuestLook {
     const Node self = look.host.self;
     if (local.ended.call == Call::probe_here) memory.has_probed = local.ended.ok;
     if (memory.senders != 0) look.decision.look_within(alert_look_s);
-    // While a DC is elected no node is a member, and the status tells nothing.
+    // While a DC is elected no node is a member: the senders count as lost, and are remembered.
     if (!s.is_member(self)) return;
     // An earlier probe may have run before the guest arrived.
     if ((lost_senders() & ~memory.lost_senders) != 0) memory.has_probed = false;

@@ -220,7 +220,7 @@ TEST_F(Supervision, TheTargetHasAGuestProbedOnceTheSourceOfItsMigrationIsLost) {
   guest() = {};
   s.nodes[1].is_member = false;
   s.nodes[0].is_member = false;  // until a DC is elected
-  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  EXPECT_THAT(times_of(Call::probe_here, 30), ElementsAre(0));
   s.nodes[0].is_member = true;
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
 }
