@@ -144,7 +144,10 @@ class Supervisor : GuestLook {
     if ((lost_senders() & ~memory.lost_senders) != 0) memory.has_probed = false;
     const bool may_be_target = state.kind == ResourceKind::guest && !has_job() &&
                                !local.history.was_seen && !local.history.is_sending;
-    const bool is_sent_here = state.sent_to == self || (state.is_migrating && is_here()) ||
+    // Until it is fenced, a lost source's history lists the guest here too.
+    const bool may_migrate =
+        state.is_migrating || has_node([](Node, const NodeState& n) { return n.is_unclean; });
+    const bool is_sent_here = state.sent_to == self || (may_migrate && is_here()) ||
                               (s.plan[r].is_live && has(s.plan[r].starts_on, self));
     const bool is_in_doubt = may_be_forgotten() || state.is_migrating || state.is_unprobed;
     if (may_be_target && is_sent_here) {
@@ -174,8 +177,10 @@ class Supervisor : GuestLook {
       memory.check_s = now_s + 2 * waiting_look_s;
       memory.checked_in = 0;
     }
-    // It may have stayed only for another guest's hold. Then Pacemaker tries again as that ends.
-    if (step.end == ReviewEnd::released && !review.has_revised) count_attempt();
+    // It may have stayed only for another guest's hold. Then Pacemaker tries again as that ends,
+    // but at a target of its own choice, which must not use up the turn of another node.
+    if (step.end == ReviewEnd::released && !review.has_revised && !has_untried_node())
+      count_attempt();
   }
 
   void count_attempt() {

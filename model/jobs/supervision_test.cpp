@@ -131,6 +131,13 @@ TEST_F(Supervision, ANewMoveHasNewAttemptsWhoeverHasEndedTheLastHold) {
   EXPECT_THAT(releases_in(30), testing::SizeIs(2));
 }
 
+TEST_F(Supervision, AMomentInWhichTheGuestMayStayUsesUpNoNodesTurn) {
+  hold();
+  EXPECT_THAT(releases_in(1), testing::Not(IsEmpty()));
+  forecast = migrates_away;
+  EXPECT_THAT(releases_in(30), testing::SizeIs(2));
+}
+
 TEST_F(Supervision, AttemptsOutlastAMomentInWhichTheGuestMayStay) {
   hold();
   forecast = migrates_away;
@@ -233,6 +240,12 @@ TEST_F(Supervision, ATargetInStandbyHasTheGuestProbedAndAgainWhenTheSourceIsLost
   s.configuration.nodes[0].is_in_standby = true;
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
   s.nodes[1].is_member = false;
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+}
+
+TEST_F(Supervision, AControllerThatStartsAfterTheLossOfTheSourceHasTheGuestProbedToo) {
+  guest().nodes = 3;
+  s.nodes[1] = {.is_member = false, .is_unclean = true};
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
 }
 
