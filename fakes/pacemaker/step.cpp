@@ -121,6 +121,7 @@ namespace {
 
 constexpr unsigned calls_by_one = 2;              // each member calls its agent twice
 constexpr std::uint32_t between_calls_ms = 1000;  // recorded: S9
+constexpr std::uint32_t recheck_ms = 900'000;     // cluster-recheck-interval
 
 // The member that runs the fencing device, else the last one (recorded: S15); then the others.
 NodeId executor(const Machine& m, unsigned side, NodeId target, unsigned number) {
@@ -174,6 +175,7 @@ void request_failed(Machine& m, unsigned side, NodeId n) {
   } else {
     node.fence_failed = m.v.cluster->fencing_attempts;
     log(m, Line::fencing_given_up, ResourceId::none, n);
+    arm(m, {TimerName::fence_again, ResourceId::none, n}, recheck_ms);
   }
   proceed(m, side);
 }
@@ -210,7 +212,13 @@ void on_fence_ended(Machine& m, const FenceEnded& e) {
 
 void on_fence_again(Machine& m, NodeId n) {
   const unsigned side = side_waiting_for(m, n);
-  if (side != sides) call_agent(m, side, n);
+  if (side != sides) return call_agent(m, side, n);
+  // A controller that has given up plans anew at its next recheck.
+  for (unsigned other = 0; other < sides; ++other) {
+    if (!m.v.parts[other].fences_failed.contains(n)) continue;
+    abort_transition(m, other);
+    proceed(m, other);
+  }
 }
 
 // --- commands ------------------------------------------------------------------------------------
