@@ -128,10 +128,12 @@ class Supervisor : GuestLook {
     const Node self = look.host.self;
     if (!s.is_quorate && settings.job.may_have_arrived_on(self) && loses_reservation(s, self))
       return !is_here();
-    if (memory.senders == 0 || is_here()) return false;
+    if (memory.senders == 0) return false;
     // In standby, a new DC would stop the storage before any controller could react.
-    if (state.is_migrating) return !s.is_open(self);
-    return (state.nodes & memory.senders) == 0 && !state.is_unprobed;
+    if (state.is_migrating) return !is_here() && !s.is_open(self);
+    const bool is_known_here =
+        is_here() && (state.is_pending || local.history.has_arrived || local.history.was_started);
+    return (state.nodes & memory.senders) == 0 && !state.is_unprobed && !is_known_here;
   }
 
   void note_senders() {

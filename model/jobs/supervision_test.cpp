@@ -257,6 +257,16 @@ TEST_F(Supervision, TheTargetHasAGuestProbedThatPacemakerListsOnNeitherSide) {
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
 }
 
+TEST_F(Supervision, TheTargetHasAGuestProbedThatOnlyTheSourcesHistoryListsThere) {
+  for (const bool has_arrived : {true, false}) {
+    guest() = {.nodes = 2, .sent_to = 0};
+    EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+    guest() = {.nodes = 1};
+    local().history.has_arrived = has_arrived;
+    EXPECT_EQ(times_of(Call::probe_here, 100).size(), has_arrived ? 0U : 1U);
+  }
+}
+
 TEST_F(Supervision, TheSourceKeepsItsHistoryIfTheTargetIsLost) {
   local().history.note(Method::probe, Result::success, Reason::healthy);
   guest().nodes = 3;
