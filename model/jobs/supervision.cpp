@@ -129,6 +129,7 @@ class Supervisor : GuestLook {
     if (!s.is_quorate && settings.job.may_have_arrived_on(self) && loses_reservation(s, self))
       return !is_here();
     if (memory.senders == 0) return false;
+    if (has_job()) return true;
     // In standby, a new DC would stop the storage before any controller could react.
     if (state.is_migrating) return !is_here() && !s.is_open(self);
     const bool is_known_here =
@@ -144,8 +145,12 @@ class Supervisor : GuestLook {
     if (!s.is_member(self)) return;
     // An earlier probe may have run before the guest arrived.
     if ((lost_senders() & ~memory.lost_senders) != 0) memory.has_probed = false;
-    const bool may_be_target = state.kind == ResourceKind::guest && !has_job() &&
-                               !local.history.was_seen && !local.history.is_sending;
+    // A job's reservation ends as soon as Pacemaker lists the guest here, even for a failure.
+    const bool has_failed_job = settings.job.state == JobState::moving && state.is_failed &&
+                                state.is_managed && is_here() && !local.history.has_arrived;
+    const bool may_be_target = state.kind == ResourceKind::guest &&
+                               (!has_job() || has_failed_job) && !local.history.was_seen &&
+                               !local.history.is_sending;
     // Until it is fenced, a lost source's history lists the guest here too.
     const bool may_migrate =
         state.is_migrating || has_node([](Node, const NodeState& n) { return n.is_unclean; });
