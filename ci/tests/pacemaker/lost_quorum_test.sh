@@ -17,7 +17,9 @@ guest_arrives_untold() {
   # Its stop would otherwise last for 15 minutes.
   on n1 cibadmin --modify --xml-text '<op id="xvm-job-target-n2.stop" timeout="90s"/>'
   # No service decides anything, until that of the target goes on without quorum.
-  for node in n1 n2 n3; do on $node systemctl kill --signal STOP --kill-whom main ha-xvm; done
+  for node in n1 n2 n3; do
+    on "$node" systemctl kill --signal STOP --kill-whom main ha-xvm
+  done
   within 120 runs_on app n2
 }
 target_loses_quorum() {
