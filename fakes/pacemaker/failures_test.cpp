@@ -86,6 +86,18 @@ TEST_F(Failures, on_fail_block_leaves_a_failed_stop_to_administrators) {
   EXPECT_EQ(lab.initiated(), "stop vm1 n3");
 }
 
+TEST_F(Failures, fencing_that_was_given_up_is_tried_again_at_the_next_recheck) {
+  stand();
+  lab.fencing_works = false;
+  lab.kill_node(n3);
+  lab.run_s(40);
+  lab.fencing_works = true;
+  lab.run_s(800);
+  EXPECT_TRUE(is_unclean(lab.s, n3));
+  lab.run_s(120);
+  EXPECT_FALSE(is_unclean(lab.s, n3));
+}
+
 TEST_F(Failures, on_fail_fence_of_a_monitor_resets_the_node) {
   lab.config(vm1).on_monitor_fail = OnFail::fence;
   stand();

@@ -39,18 +39,6 @@ TEST_F(RecordedNodes, S9_power_off_and_fencing_fails_ten_times) {
   EXPECT_EQ(started_on(lab.s, vm1), NodeSet::of(n3));
 }
 
-TEST_F(RecordedNodes, fencing_that_was_given_up_is_tried_again_at_the_next_recheck) {
-  stand();
-  lab.fencing_works = false;
-  lab.kill_node(n3);
-  lab.run_s(40);
-  lab.fencing_works = true;
-  lab.run_s(800);
-  EXPECT_TRUE(is_unclean(lab.s, n3));
-  lab.run_s(120);
-  EXPECT_FALSE(is_unclean(lab.s, n3));
-}
-
 TEST_F(RecordedNodes, S9b_a_human_confirms) {
   stand();
   lab.fencing_works = false;

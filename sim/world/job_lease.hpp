@@ -73,12 +73,13 @@ template <PacemakerWorld W>
 jobs::MonitorView monitor_view(const W& w, unsigned domain, NodeId n, Seen here) {
   const jobs::Job& job = w.controls[domain].job;
   const bool is_target = NodeId{job.target} == n;
+  const unsigned side = w.pacemaker.nodes[index(n)].side;
   return {.lease = lease_on(w, domain, n),
           .copy = copy_known_to(w, domain, n),
           .here = here,
           .job = is_target || NodeId{job.source} == n ? job.state : jobs::JobState::done,
           .is_target = is_target,
-          .is_quorate = may_act(w, w.pacemaker.nodes[index(n)].side)};
+          .is_quorate = side == pacemaker::no_side || may_act(w, side)};
 }
 
 template <PacemakerWorld W>
