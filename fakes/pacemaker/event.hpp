@@ -128,7 +128,7 @@ enum class TimerName : std::uint8_t {
   monitor_due,     // the next recurring monitor of (resource, node)
   token,           // (-, node): the others notice that the node is silent or parted from them
   join,            // (-, -), slot: the side: joined nodes take part from now on
-  fence_again,     // (-, node): the fence agent is called again
+  fence_again,     // (-, node): the fence agent is called again, or the fencing planned anew
   failure_expiry,  // the failure-timeout of (resource, node)
 };
 

@@ -113,10 +113,7 @@ void on_failure_expiry(Machine& m, ResourceId r, NodeId n) {
   Cell& cell = m.v.cell(r, n);
   const unsigned side = m.v.node(n).side;
   if (cell.failures == 0 || cell.failure == Failure::block || side == no_side) return;
-  if (cell.failure != Failure::none) {
-    constexpr std::uint32_t recheck_ms = 900'000;  // cluster-recheck-interval
-    return arm(m, {TimerName::failure_expiry, r, n}, recheck_ms);
-  }
+  if (cell.failure != Failure::none) return arm(m, {TimerName::failure_expiry, r, n}, recheck_ms);
   cell.failures = cell.fail_count = 0;
   cell.start_failed = false;
   abort_transition(m, side);

@@ -121,7 +121,6 @@ namespace {
 
 constexpr unsigned calls_by_one = 2;              // each member calls its agent twice
 constexpr std::uint32_t between_calls_ms = 1000;  // recorded: S9
-constexpr std::uint32_t recheck_ms = 900'000;     // cluster-recheck-interval
 
 // The member that runs the fencing device, else the last one (recorded: S15); then the others.
 NodeId executor(const Machine& m, unsigned side, NodeId target, unsigned number) {

@@ -93,6 +93,8 @@ NodeSet online_members(const Machine& m, unsigned side);  // that take part alre
 std::uint32_t next_order(Machine& m);
 void forget(Cell& cell);  // the history, not what the executor is doing
 
+inline constexpr std::uint32_t recheck_ms = 900'000;  // cluster-recheck-interval
+
 // operations.cpp: what the executor of a node does, one action of a resource after the other.
 void submit(Machine& m, ResourceId r, NodeId n, Op op, bool in_graph, NodeId peer = NodeId::none);
 void stop_monitoring(Machine& m, ResourceId r, NodeId n);

@@ -129,6 +129,7 @@ class Supervisor : GuestLook {
     if (!s.is_quorate && settings.job.may_have_arrived_on(self) && loses_reservation(s, self))
       return !is_here();
     if (memory.senders == 0) return false;
+    // Under a job, senders are noted only after its migrate_to has failed.
     if (has_job()) return true;
     // In standby, a new DC would stop the storage before any controller could react.
     if (state.is_migrating) return !is_here() && !s.is_open(self);

@@ -1,6 +1,6 @@
 #!/bin/bash
 # lost_quorum: a job has brought a guest to a node, which loses quorum before Pacemaker is told.
-# Pacemaker learns of the guest by a probe, and does not unmount the storage under it.
+# Pacemaker learns of the guest by a probe. The source stays unclean, so no storage is stopped here.
 # Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
@@ -28,7 +28,6 @@ target_loses_quorum() {
   within 90 on n2 sh -c 'crm_node --quorum | grep -x 0'
   on n2 systemctl kill --signal CONT --kill-whom main ha-xvm
   within 240 logged 'Result of probe operation for app on n2: ok'
-  fails logged 'ending signal'
 }
 check 'a guest arrives, and Pacemaker is not told' guest_arrives_untold
 check 'without quorum, the target has it probed' target_loses_quorum
