@@ -320,6 +320,15 @@ bool disputes_version(const Census& c, const Version& v) {
          has_unknown_disks(v, found_on(c, c.node).mark) && nodes_where(c, Seen::executing).empty();
 }
 
+// The home's last change counts again once the copy that a person has started elsewhere is off.
+bool has_unsaved_change(const Census& c, const Version& v) {
+  const Found here = found_on(c, c.node);
+  const bool is_handed_on =
+      c.claim.is_moving() || (c.claim.state == ClaimState::held && c.claim.owner != c.node);
+  return c.occasion == Occasion::undefine && v.is_at_home() && v.home == c.node && !is_handed_on &&
+         here.seen == Seen::defined && is_new(v, here.mark);
+}
+
 // --- a boot --------------------------------------------------------------------------------------
 
 // What was read after records were lost may be newer than its number says: an unknown definition on
@@ -484,7 +493,8 @@ Ruling rule(const Census& c) {
   r.standing = standing_of(r, c);
   // A running domain that is defined with other disks loses its writes at the next boot.
   r.persists_as_found = is_active(seen) && mark.disks != r.current.mark.disks;
-  r.stays_defined = is_sole_evidence(c, r.current) || disputes_version(c, r.current);
+  r.stays_defined = is_sole_evidence(c, r.current) || disputes_version(c, r.current) ||
+                    has_unsaved_change(c, r.current);
   r.is_change = is_change(c, r.current);
   return r;
 }

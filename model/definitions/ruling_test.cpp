@@ -570,6 +570,19 @@ TEST_F(ARuling, LeavesAnUnsavedDiskDefinedWhileASilentNodeMayOutrankIt) {
   EXPECT_FALSE(rule(c).stays_defined);
 }
 
+TEST_F(ARuling, LeavesAnUnsavedChangeDefinedWhileAnotherCopyExecutes) {
+  c.occasion = Occasion::undefine;
+  runs_on(n1);
+  has(n1, Seen::defined, {30, 3});
+  EXPECT_FALSE(rule(c).stays_defined) << "it is saved";
+  has(n2, Seen::executing, overlay);
+  EXPECT_TRUE(rule(c).stays_defined);
+  c.claim = condemned(c.claim, n2);
+  EXPECT_TRUE(rule(c).stays_defined);
+  c.claim = held(c.claim, n2);
+  EXPECT_FALSE(rule(c).stays_defined) << "the other copy is the guest";
+}
+
 TEST_F(ARuling, MakesATransientDomainPersistentWithTheDisksThatItWritesTo) {
   c.occasion = Occasion::save;
   c.claim = released(c.claim, n2);
