@@ -15,6 +15,7 @@
 #include "agent/hypervisor/stand_in_name.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/hypervisor/xen/toolstack_hypervisor.hpp"
+#include "agent/system/files/wall_time.hpp"
 
 #include <fmt/format.h>
 
@@ -119,12 +120,20 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
   // No method follows a manual stop or migration. The pause is for the last change of its firmware
   // state, and for Xen, which reboots a guest as a new domain.
   void unlist_soon(const DefinitionPlaces& places) {
-    std::thread([self = shared_from_this(), places] {
+    std::thread([self = shared_from_this(), places, ended_ms = unix_time_ms()] {
       std::this_thread::sleep_for(3s);
       const std::string& uuid = places.key.uuid;
       const Seen seen = classify(places.at(places.self)->observe(places.key).seen);
       if (!proves_inactive(seen) || self->active_domain(uuid)) return;
-      WatchList(self->state_base_).remove(uuid);
+      const WatchList list(self->state_base_);
+      if (const std::optional<WatchedGuest> guest = list.find(uuid)) {
+        HistoryLog::of(self->state_base_)
+            .append({.type = EventType::emulator_ended,
+                     .node = guest->node,
+                     .resource = guest->resource,
+                     .since_ms = ended_ms});
+      }
+      list.remove(uuid);
       // It may have come back just now.
       if (self->active_domain(uuid)) self->look_soon(uuid);
     }).detach();

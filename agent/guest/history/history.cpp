@@ -21,6 +21,7 @@ struct GuestTrack {
   bool is_paused = false;
   bool is_impaired = false;  // down, although its domain is active
   std::uint64_t watchdog_ms = 0;
+  std::uint64_t emulator_ended_ms = 0;
   bool is_unstarted = false;  // down, because its start after a stop has failed
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
@@ -36,7 +37,7 @@ struct GuestTrack {
     if (!periods.empty()) periods.back().to_ms = at_ms = std::max(at_ms, periods.back().from_ms);
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
     is_paused = is_impaired = is_unstarted = false;
-    watchdog_ms = 0;
+    watchdog_ms = emulator_ended_ms = 0;
     migration_failed_ms = 0;
     not_held.clear();
   }
@@ -116,7 +117,13 @@ class Chronicle {
       if (!track.runs_on(node)) continue;
       r.resource = resource;
       add(r, EventType::lost, cause).to = node;
-      begin_outage(track, r.since_ms == 0 ? r.at_ms : r.since_ms, cause);
+      // A node without Corosync lives until it is fenced, but has no monitors. After a longer time
+      // a person may have started the guest again, which nothing records during a maintenance.
+      constexpr std::uint64_t longest_fencing_ms = 600'000;
+      const std::uint64_t lost_ms = r.since_ms == 0 ? r.at_ms : r.since_ms;
+      const std::uint64_t ended_ms = track.emulator_ended_ms;
+      const bool was_off = ended_ms != 0 && lost_ms < ended_ms + longest_fencing_ms;
+      begin_outage(track, was_off ? std::min(ended_ms, lost_ms) : lost_ms, cause);
     }
   }
 
@@ -173,6 +180,7 @@ class Chronicle {
 
   // It runs, and no action of the cluster has started it.
   void take_sighting(const HistoryRecord& r, GuestTrack& track) {
+    track.emulator_ended_ms = 0;
     if (track.is_paused && track.node() == r.node)
       return end_outage(track, add(r, EventType::resumed));
     if (track.runs_on(r.node)) return;
@@ -273,6 +281,9 @@ class Chronicle {
         if (track.is_impaired && track.node() == r.node) end_outage(track, add(r, r.type));
         return;
       case watchdog: return take_watchdog(r, track);
+      case emulator_ended:
+        if (track.runs_on(r.node)) track.emulator_ended_ms = r.since_ms;
+        return;
       // The stop that follows a migration finds the same.
       case not_held:
         if (std::exchange(track.not_held, r.text) != r.text) add(r, r.type, r.text);

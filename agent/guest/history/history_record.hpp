@@ -41,7 +41,8 @@ enum class EventType : std::uint8_t {
   recovered,
   watchdog,  // text: its action
   edited,
-  disabled,  // explains a stop; no event
+  disabled,        // explains a stop; no event
+  emulator_ended,  // at since_ms, and no stop or migration has followed; no event
   // Of a node.
   fenced,
   booted,

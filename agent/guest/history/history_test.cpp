@@ -119,6 +119,15 @@ TEST_F(Story, TellsThatAStopHasCutThePower) {
   EXPECT_THAT(told("web").back(), HasSubstr("stopped on n1"));
 }
 
+TEST_F(Story, CountsFromTheEndOfAnEmulatorThatNoMonitorSawBeforeTheFencing) {
+  web(emulator_ended, 100, "n1");
+  fence("n2", 129);
+  web(started, 135, "n2");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 36'000);
+  web(running, 110, "n1");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 6'000);
+}
+
 TEST_F(Story, TellsThatACommandWasRefused) {
   type({"migrate", "wbe", "n1"}, 100, command_failed, 101);
   EXPECT_THAT(told("").back(), HasSubstr("xvm migrate wbe n1 on n2, which did not succeed"));

@@ -100,6 +100,27 @@ knows_a_reset() {
   fails grep 'powered off' <(events "$home")
 }
 
+# No monitor is left to see that crash. The node tells of it when it has returned.
+counts_an_unmonitored_crash() {
+  within 180 says 'Online: . n1 n2 n3' n2 crm_mon -1
+  within 120 on n2 xvm migrate web n1
+  on n2 crm_resource --resource fencing --set-parameter pcmk_delay_base --parameter-value 20s
+  sleep 5
+  # shellcheck disable=SC2016 # for the node
+  on n1 sh -c 'kill -9 "$(systemctl show -P MainPID corosync)"; sleep 3
+    kill -9 "$(cat /run/libvirt/qemu/web.pid)"'
+  within 180 says 'runs on n[23]' n2 xvm status web
+  lab heal n1
+  within 180 lasted_long
+}
+lasted_long() {
+  on n2 xvm history web --json | python3 -c '
+import json, sys
+last = [e for e in json.load(sys.stdin)["events"] if e["type"] == "failed-over"][-1]
+print(last["text"])
+sys.exit(last["downtime_ms"] < 15000)'
+}
+
 says() { grep -E -- "$1" <(on "${@:2}" 2>&1); }
 # The device switches, but after the timeout.
 names_a_fencing_that_fails() {
@@ -126,6 +147,7 @@ check 'after a power loss it names the fencing, and the downtime within 2 s' dat
 cat "$BASE/figure" 2>/dev/null || :
 check 'the node that returns learns what it has missed' catches_up
 check 'a host that is back unfenced is not taken for a guest that powered off' knows_a_reset
+check 'a crash on a node without Corosync counts from the crash' counts_an_unmonitored_crash
 check 'explain and check name a fencing that fails' names_a_fencing_that_fails
 events n2
 exit $((FAILURES > 0))
