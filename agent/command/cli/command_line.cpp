@@ -77,7 +77,7 @@ void add_reason_options(const std::vector<Subcommand>& commands, std::string& re
   };
   for (const Subcommand& command : commands) {
     if (!can_change(command.words->get_name())) continue;
-    command.words->add_option("--reason", reason, "Why (up to 200 bytes), for xvm history")
+    command.words->add_option("--reason", reason, "Why (up to 200 bytes), for xvm jobs and history")
         ->type_name("WORDS")
         ->check(check);
   }

@@ -10,7 +10,7 @@ Subcommand add_jobs_command(CLI::App& app) {
   auto as_json = std::make_shared<bool>(false);
   CLI::App* command = add_command(
       app, "jobs",
-      "List the services' migrations, shutdowns and drains, and who has asked for them.",
+      "List unfinished migrations, shutdowns, drains and other requests, and who asked for them.",
       "xvm jobs");
   add_json_option(*command, *as_json);
   return {

@@ -99,7 +99,7 @@ Subcommand add_migrate_command(CLI::App& app) {
   add_abort_backup_option(*command, order.aborts_backup);
   command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
       ->excludes("--cancel");
-  command->add_flag("--no-wait", request->does_not_wait, "Return once the cluster has the order")
+  command->add_flag("--no-wait", request->does_not_wait, "Return once the cluster has the request")
       ->excludes("--cancel")
       ->excludes("--dry-run");
   add_json_option(*command, request->as_json);

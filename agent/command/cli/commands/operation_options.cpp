@@ -26,7 +26,7 @@ Situation situation_of(Options o, const std::string& resource, std::int64_t time
 void add_operation_options(CLI::App& command, OperationRequest& request) {
   allow_only_one(
       {command.add_flag("--no-wait", request.order.does_not_wait,
-                        "Return once the cluster has the order"),
+                        "Return once the cluster has the request"),
        command.add_flag("--dry-run", request.order.is_dry_run, "Only show what would happen")});
   add_json_option(command, request.as_json);
   add_timeout_option(command, request.order.timeout_s, "Time to wait for the cluster");
