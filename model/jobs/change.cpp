@@ -225,16 +225,32 @@ class ChangePlanner {
     });
   }
 
+  // A command that is repeated only adds its consent to the job.
+  bool joins_job(const Job& job) const {
+    if (!job.exists() || job.target != node_) return false;
+    if (job.is_waiting && change_.consent.abort_backup) return true;
+    const bool is_same =
+        job.goal == Goal::migrate || (job.goal == Goal::restart && change_.consent.reboot);
+    return is_same && !job.is_cancelled && job.state != JobState::probing;
+  }
+
+  // ... and changes nothing where Pacemaker migrates the guest for it.
+  bool joins_pacemaker(Resource r) const {
+    const ResourceSettings& guest = s_.configuration.resources[r];
+    return s_.resources[r].sent_to == node_ && s_.resources[r].is_managed && !guest.job.exists() &&
+           guest.constraint == node::Constraint::ours && guest.preferred == node_ &&
+           guest.request.goal <= RequestGoal::migrate &&
+           (!change_.consent.reboot || guest.request.consent.reboot);
+  }
+
   void migrate(Resource r) {
     const ResourceState& guest = s_.resources[r];
-    const Job& submitted = p_.next.resources[r].job;
-    // The command is repeated with the consent that its job waits for.
-    const bool joins =
-        submitted.is_waiting && submitted.target == node_ && change_.consent.abort_backup;
+    if (joins_pacemaker(r)) return;
+    const bool joins = joins_job(p_.next.resources[r].job);
     p_.submission = joins ? Submission::queued : submit_migration(s_, p_.next, r, node_);
     if (Job& job = p_.next.resources[r].job; p_.submission == Submission::queued) {
-      job.aborts_backup = change_.consent.abort_backup;
-      job.may_reboot = change_.consent.reboot && job.migrates();
+      job.aborts_backup |= change_.consent.abort_backup;
+      job.may_reboot |= change_.consent.reboot && job.migrates();
     }
     if (joins || s_.node_of(r) == node_) return;
     refuse_unmanaged();
@@ -502,12 +518,16 @@ bool needs_controller(const Change& change, const PlannedChange& plan) {
 
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan) {
-  if (change.command == Command::cancel_migration) return {};
+  // A start may only have to clear fail counts.
+  const bool is_repeated = plan.next == s.configuration && change.command != Command::start;
+  if (change.command == Command::cancel_migration || is_repeated) return {};
   const Plan effects = s.forecast(plan.goal);
+  const bool is_maintenance =
+      change.command == Command::begin_maintenance || change.command == Command::end_maintenance;
   const bool overrules = change.command == Command::stop || change.command == Command::restart;
   std::vector<Resource> guests;
   for (Resource r = 0; r < effects.size(); ++r) {
-    const bool is_named = std::ranges::count(plan.guests, r) != 0;
+    const bool is_named = !is_maintenance && std::ranges::count(plan.guests, r) != 0;
     const bool goes_down = s.configuration.resources[r].job.shuts_down();
     const bool is_moved = effects[r].exists() && effects[r] != s.plan[r];
     if (s.resources[r].kind == ResourceKind::guest &&

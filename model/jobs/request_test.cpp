@@ -62,6 +62,43 @@ TEST_F(Request, OfAnotherClusterIsRemoved) {
   EXPECT_FALSE(look().next.resources[0].job.exists());
 }
 
+TEST_F(Request, ThatIsRepeatedChangesNothingAndDoesNotWait) {
+  for (const Change& change : {Change{Command::migrate, {0}, 1}, Change{Command::restart, {0}},
+                               Change{Command::stop, {0}}, Change{Command::drain, {}, 0}}) {
+    forecast = migrates_away;
+    commit(idle);
+    EXPECT_FALSE(requested_guests(s, change, plan_change(s, change)).empty());
+    const Configuration first = submitted(change);
+    const PlannedChange second = plan_change(s, change);
+    EXPECT_EQ(second.submission, Submission::queued);
+    EXPECT_EQ(second.next, first);
+    EXPECT_TRUE(requested_guests(s, change, second).empty());
+  }
+}
+
+TEST_F(Request, ThatIsRepeatedAddsItsConsent) {
+  forecast = migrates_away;
+  (void)submitted({.command = Command::migrate, .guests = {0}, .node = 1});
+  (void)submitted({.command = Command::migrate, .guests = {0}, .node = 1, .consent = {true}});
+  EXPECT_TRUE(submitted({Command::migrate, {0}, 1}).resources[0].job.may_reboot);
+  EXPECT_EQ(plan_change(s, {Command::migrate, {0}, 2}).submission, Submission::later);
+}
+
+TEST_F(Request, ThatIsRepeatedDoesNotWaitForAMigrationOfPacemaker) {
+  settings().move_to(1);
+  guest().sent_to = 1;
+  guest().is_pending = guest().is_migrating = true;
+  const PlannedChange again = plan_change(s, {Command::migrate, {0}, 1});
+  EXPECT_EQ(again.submission, Submission::by_pacemaker);
+  EXPECT_EQ(again.next, s.configuration);
+  EXPECT_EQ(plan_change(s, {Command::migrate, {0}, 2}).submission, Submission::later);
+}
+
+TEST_F(Request, ForMaintenanceExplainsNothingThatTheGuestDoes) {
+  const Change change{Command::begin_maintenance, {0}};
+  EXPECT_TRUE(requested_guests(s, change, plan_change(s, change)).empty());
+}
+
 TEST_F(Request, LiftsOnlyABanThatIsOlder) {
   forecast = migrates_away;
   for (const Nodes banned : {Nodes{0}, Nodes{2}}) {

@@ -164,6 +164,17 @@ ClusterSight CrmMon::sight_of(const Resource& resource) {
   if (job.shuts_down() && job.state != jobs::JobState::queued &&
       !status_.active_on(resource.name).empty())
     sight.action = "stopping";
+  // A restart disables the guest for a moment, until a service takes that back.
+  const bool restarts = marks_.restarts.contains(resource.name) ||
+                        (job.goal == jobs::Goal::restart && job.state == jobs::JobState::stopping);
+  const bool has_service = std::ranges::any_of(status_.nodes, [this](const CrmNode& n) {
+    return n.is_member() && !without_service_.contains(n.name);
+  });
+  const CrmResource* own = status_.resource(resource.name);
+  if (restarts && has_service && own != nullptr && own->managed && !own->maintenance) {
+    sight.order = Order::serve;
+    sight.action = own->role == "Starting" || own->nodes.empty() ? "starting" : "stopping";
+  }
   if (job.may_have_arrived() &&
       status_.active_on(resource.name) != std::vector{marks_.job_marks.at(resource.name).target})
     sight.action = "migrating";

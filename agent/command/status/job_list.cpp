@@ -24,11 +24,18 @@ ListedJob with_request(ListedJob job, const std::string& stored, std::uint64_t i
   return job;
 }
 
-// Those that no job or request stands for, such as a move by pcs.
+// A request has left them to Pacemaker, or there is none, as for a move by pcs.
 void add_migrations_of_pacemaker(pugi::xml_node cib, JobList& list) {
   for (const pacemaker::RunningMigration& m : pacemaker::running_migrations(cib)) {
-    if (std::ranges::count(list.jobs, m.resource, &ListedJob::resource) != 0) continue;
-    list.jobs.push_back({0, m.resource, "migrate", "by-pacemaker", m.source, m.target});
+    const auto job = std::ranges::find(list.jobs, m.resource, &ListedJob::resource);
+    if (job == list.jobs.end()) {
+      list.jobs.push_back({0, m.resource, "migrate", "by-pacemaker", m.source, m.target});
+    } else if (job->state == "requested" && job->goal != "cancel" && job->goal != "probe") {
+      if (job->goal == "settle") job->goal = "migrate";
+      job->state = "by-pacemaker";
+      job->from = m.source;
+      job->to = m.target;
+    }
   }
 }
 

@@ -39,6 +39,19 @@ TEST(JobList, HasEachOpenRequestOnce) {
   EXPECT_THAT(to_text(list), testing::ContainsRegex("9 +db +cancel +requested +n1 +n2 .*by root"));
 }
 
+TEST(JobList, NamesTheRequesterOfAMigrationThatWasLeftToPacemaker) {
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(R"(<cib><configuration><resources><primitive id="web">
+    <meta_attributes><nvpair name="xvm-guest-request" value="settle n1 - id=9"/>
+      <nvpair name="xvm-requester" value='{"id":9,"user":"root","node":"n2","at_ms":1,"reason":""}'/>
+    </meta_attributes></primitive></resources></configuration><status><node_state join="member"><lrm>
+    <lrm_resources><lrm_resource id="web" provider="ha-xvm">
+      <lrm_rsc_op operation="migrate_to" op-status="-1" migrate_source="n1" migrate_target="n2"/>
+    </lrm_resource></lrm_resources></lrm></node_state></status></cib>)"));
+  EXPECT_THAT(to_text(list_jobs(cib.child("cib"))),
+              testing::ContainsRegex("9 +web +migrate +by-pacemaker +n1 +n2 .*by root"));
+}
+
 TEST(JobList, HasAMigrationThatPacemakerRunsByItself) {
   pugi::xml_document cib;
   ASSERT_TRUE(cib.load_string(R"(<cib><configuration/><status><node_state join="member"><lrm>

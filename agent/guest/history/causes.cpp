@@ -34,11 +34,15 @@ bool has_target(const HistoryRecord& command, const std::string& node) {
   return has_word(command, node) || has_word(command, "--to=" + node);
 }
 
+bool names_guest(const HistoryRecord& command, const HistoryRecord& action) {
+  return has_word(command, action.resource) || has_word(command, action.guest) ||
+         has_word(command, "--all");
+}
+
 // The records of 1.2.0 do not tell which guests a command has changed.
 bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   const std::string& verb = command.words.front();
-  const bool is_named = has_word(command, action.resource) || has_word(command, action.guest) ||
-                        has_word(command, "--all");
+  const bool is_named = names_guest(command, action);
   const bool is_start = action.type == EventType::started;
   const bool is_stop = action.type == EventType::stopped;
   const bool is_migration = !is_start && !is_stop;
@@ -53,8 +57,11 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   return is_stop && is_named && (verb == "stop" || verb == "restart" || verb == "shutdown");
 }
 
-bool is_effect_of(const std::string& verb, const HistoryRecord& action) {
+bool is_effect_of(const HistoryRecord& command, const HistoryRecord& action) {
+  const std::string& verb = command.words.front();
   if (action.type == EventType::started) return verb == "start" || verb == "protect";
+  // It may displace other guests. Its own ones were going down before.
+  if (verb == "start") return !names_guest(command, action);
   if (action.type == EventType::stopped) return verb != "undrain" && verb != "protect";
   return verb != "stop" && verb != "restart" && verb != "shutdown" && verb != "protect";
 }
@@ -140,10 +147,9 @@ const HistoryRecord* Causes::command_for(const HistoryRecord& action) {
     const bool is_open_undrain = command->record->words.front() == "undrain" &&
                                  command->until_ms == typed_at(*command) + longest_command_ms;
     if (is_open_undrain && drained_from_[action.resource] != action.subject) continue;
-    const bool is_requested = command->requested
-                                  ? was_requested(*command->requested, action) &&
-                                        is_effect_of(command->record->words.front(), action)
-                                  : asks_for(*command->record, action);
+    const bool is_requested = command->requested ? was_requested(*command->requested, action) &&
+                                                       is_effect_of(*command->record, action)
+                                                 : asks_for(*command->record, action);
     if (command->until_ms >= action.since_ms && is_requested &&
         command->explained.emplace(action.resource, action.type).second) {
       return command->record;
@@ -163,6 +169,17 @@ bool Causes::holds(EventType on, const std::string& subject, const HistoryRecord
 }
 
 Cause Causes::of(const HistoryRecord& action) {
+  if (action.type == EventType::migration_cancelled) {
+    const auto typed_at = [](const Command& c) { return c.record->at_ms; };
+    const auto cancel = std::ranges::find_if(
+        std::ranges::lower_bound(commands_, action.since_ms, {}, typed_at), commands_.end(),
+        [&](const Command& c) {
+          return typed_at(c) > action.at_ms ||
+                 (has_word(*c.record, "--cancel") && names_guest(*c.record, action));
+        });
+    const bool is_found = cancel != commands_.end() && typed_at(*cancel) <= action.at_ms;
+    return {is_found ? typed_command(*cancel->record) : action.text};
+  }
   const bool is_disabled =
       action.type == EventType::stopped && holds(EventType::disabled, action.resource, action);
   if (const HistoryRecord* command = command_for(action)) {

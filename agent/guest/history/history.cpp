@@ -209,7 +209,7 @@ class Chronicle {
 
   void take_migration(const HistoryRecord& r, GuestTrack& track) {
     HistoryEvent& event =
-        add(r, r.type, r.type == EventType::migrated ? causes_.of(r).text : r.text);
+        add(r, r.type, r.type == EventType::migration_failed ? r.text : causes_.of(r).text);
     event.from = r.node;
     event.to = r.subject;
     if (r.type == EventType::migration_failed) track.migration_failed_ms = r.at_ms;

@@ -185,6 +185,35 @@ TEST_F(Story, BlamesOnlyTheCommandThatHasRequestedTheGuest) {
               ElementsAre("stopped on n1: root typed xvm restart 100 --reason patched on n2"));
 }
 
+TEST_F(Story, BlamesNoStartForTheShutdownThatItHasFound) {
+  type({"stop", "web", "--no-wait"}, 100, command_succeeded, 101);
+  type({"start", "web", "--no-wait"}, 104, command_succeeded, 105);
+  for (const std::uint64_t typed_s : {100U, 104U}) {
+    HistoryRecord& r = of_node(requested, typed_s, "n2");
+    r.since_ms = r.at_ms;
+    r.words = {"web"};
+  }
+  web(stopped, 120, "n1");
+  web(started, 125, "n1");
+  EXPECT_THAT(told(), ElementsAre("stopped on n1: root typed xvm stop web --no-wait on n2",
+                                  "started on n1: root typed xvm start web --no-wait on n2"));
+}
+
+TEST_F(Story, NamesWhoHasCancelledAMigration) {
+  type({"migrate", "web", "--cancel"}, 90, command_failed, 91);
+  type({"migrate", "www", "--cancel"}, 110, command_succeeded, 112);
+  for (const std::uint64_t ended_s : {111U, 211U}) {
+    HistoryRecord& move = web(migration_cancelled, ended_s, "n1");
+    move.subject = "n2";
+    move.since_ms = move.at_ms - 11'000;
+  }
+  EXPECT_THAT(
+      told(),
+      ElementsAre(
+          "migration from n1 to n2 was cancelled: root typed xvm migrate www --cancel on n2",
+          "migration from n1 to n2 was cancelled"));
+}
+
 TEST_F(Story, BlamesNoCommandThatHasOnlyWaitedForTheMigration) {
   const auto request = [this](std::uint64_t typed_s, std::uint64_t at_s) {
     HistoryRecord& r = of_node(requested, at_s, "n2");
