@@ -226,7 +226,8 @@ class ChangePlanner {
   }
 
   // A command that is repeated only adds its consent to the job.
-  bool joins_job(const Job& job) const {
+  bool joins_job(Resource r) const {
+    const Job& job = s_.configuration.resources[r].job;
     if (!job.exists() || job.target != node_) return false;
     if (job.is_waiting && change_.consent.abort_backup) return true;
     const bool is_same =
@@ -246,9 +247,11 @@ class ChangePlanner {
   void migrate(Resource r) {
     const ResourceState& guest = s_.resources[r];
     if (joins_pacemaker(r)) return;
-    const bool joins = joins_job(p_.next.resources[r].job);
+    const bool joins = joins_job(r);
     p_.submission = joins ? Submission::queued : submit_migration(s_, p_.next, r, node_);
     if (Job& job = p_.next.resources[r].job; p_.submission == Submission::queued) {
+      // The one that it joins may have come back with a restored configuration (R29).
+      job.id = 0;
       job.aborts_backup |= change_.consent.abort_backup;
       job.may_reboot |= change_.consent.reboot && job.migrates();
     }
@@ -504,6 +507,16 @@ class ChangePlanner {
   PlannedChange p_;
 };
 
+bool repeats(Configuration next, const Configuration& present) {
+  for (Resource r = 0; r < next.resources.size(); ++r) {
+    next.resources[r].job.id = present.resources[r].job.id;
+    next.resources[r].request.id = present.resources[r].request.id;
+  }
+  for (std::size_t n = 0; n < next.nodes.size(); ++n)
+    next.nodes[n].drain.id = present.nodes[n].drain.id;
+  return next == present;
+}
+
 }  // namespace
 
 PlannedChange plan_change(const Snapshot& s, const Change& change) {
@@ -519,7 +532,7 @@ bool needs_controller(const Change& change, const PlannedChange& plan) {
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan) {
   // A start may only have to clear fail counts.
-  const bool is_repeated = plan.next == s.configuration && change.command != Command::start;
+  const bool is_repeated = change.command != Command::start && repeats(plan.next, s.configuration);
   if (change.command == Command::cancel_migration || is_repeated) return {};
   const Plan effects = s.forecast(plan.goal);
   const bool is_maintenance =

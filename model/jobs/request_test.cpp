@@ -62,17 +62,29 @@ TEST_F(Request, OfAnotherClusterIsRemoved) {
   EXPECT_FALSE(look().next.resources[0].job.exists());
 }
 
-TEST_F(Request, ThatIsRepeatedChangesNothingAndDoesNotWait) {
+TEST_F(Request, ThatIsRepeatedDoesNotWaitAndExplainsNothing) {
   for (const Change& change : {Change{Command::migrate, {0}, 1}, Change{Command::restart, {0}},
                                Change{Command::stop, {0}}, Change{Command::drain, {}, 0}}) {
     forecast = migrates_away;
     commit(idle);
     EXPECT_FALSE(requested_guests(s, change, plan_change(s, change)).empty());
-    const Configuration first = submitted(change);
+    (void)submitted(change);
     const PlannedChange second = plan_change(s, change);
     EXPECT_EQ(second.submission, Submission::queued);
-    EXPECT_EQ(second.next, first);
     EXPECT_TRUE(requested_guests(s, change, second).empty());
+  }
+}
+
+TEST_F(Request, ThatRepeatsARestoredOneIsCarriedOut) {
+  forecast = migrates_away;
+  for (const Change& change : {Change{Command::migrate, {0}, 1}, Change{Command::stop, {0}}}) {
+    commit(idle);
+    const Configuration saved = submitted(change);
+    commit(idle);
+    (void)look();
+    commit(saved);
+    (void)submitted(change);
+    EXPECT_TRUE(look().next.resources[0].job.exists());
   }
 }
 

@@ -24,10 +24,6 @@ void add_shutdown(const Snapshot& s, ResourceSettings& settings, Resource r, Job
   job.state = before.shuts_down() ? before.state : JobState::queued;
   job.source = before.shuts_down() ? before.source : s.node_of(r);
   job.is_forced |= before.is_forced;
-  // A repeated request stays the first one's.
-  if (before.exists() && before.goal == job.goal && before.target == job.target &&
-      before.is_forced == job.is_forced)
-    job.id = before.id;
   settings.job = job;
   if (job.goal == Goal::restart && job.is_forced && job.source != no_node)
     settings.set_role(TargetRole::started);
@@ -136,7 +132,6 @@ Submission submit_drain(const Snapshot& s, Configuration& next, Node n, Drain dr
   // An administrator's drain ends in a standby, also if the host is rebooted meanwhile.
   Drain& own = next.nodes[n].drain;
   const bool node_stops = drain.node_stops() || own.node_stops();
-  if (own.exists() && !own.is_for_shutdown && own.consent == drain.consent) drain.id = own.id;
   if (!drain.is_for_shutdown || !own.exists()) own = drain;
   own.is_awaited = node_stops && !own.is_for_shutdown;
   own.stage = DrainStage::migrating;

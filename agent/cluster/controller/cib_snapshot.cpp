@@ -46,12 +46,16 @@ bool has_plain_parameters(const pacemaker::CibValues& values, pugi::xml_node pri
   return std::ranges::none_of(all, [](const auto& one) { return one.second == "lrm://"; });
 }
 
-// A job or drain keeps its request. A new one gets that of this process, or else the one that it
-// follows from.
-std::string request_text(jobs::RequestId id, jobs::RequestId before, const std::string& stored,
+// A job or drain keeps its requester, also if a repeated command gives it a new id. A new one gets
+// that of this process, or else the one that it follows from.
+template <class Work>
+std::string request_text(Work next, const Work& before, const std::string& stored,
                          const std::string& cause = {}) {
-  if (id == before) return stored;
-  std::optional<Request> request = own_request() ? own_request() : json::parse<Request>(cause);
+  const jobs::RequestId id = std::exchange(next.id, before.id);
+  if (id == before.id) return stored;
+  std::optional<Request> request = json::parse<Request>(stored);
+  if (!request || request->id != before.id || next != before)
+    request = own_request() ? own_request() : json::parse<Request>(cause);
   if (id == 0 || !request) return {};
   request->id = id;
   return in_ascii(json::dump(*request));
@@ -352,12 +356,12 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
   // A reboot by consent is still that person's request.
   const std::string cause =
       before.request.consent.reboot && next.request != before.request ? requester : "";
-  pacemaker::set_job(element, {next.job, name_of(next.job.source), name_of(next.job.target),
-                               request_text(next.job.id, before.job.id,
-                                            pacemaker::job_of(element).request, cause)});
+  pacemaker::set_job(
+      element, {next.job, name_of(next.job.source), name_of(next.job.target),
+                request_text(next.job, before.job, pacemaker::job_of(element).request, cause)});
   pacemaker::set_request(element,
                          {next.request, name_of(next.request.source), name_of(next.request.target),
-                          request_text(next.request.id, before.request.id, requester, cause)});
+                          request_text(next.request, before.request, requester, cause)});
   const auto set = [&](const char* name, const std::string& value) {
     pacemaker::set_meta(element, name, value);
   };
@@ -401,7 +405,7 @@ void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) co
     if (next.nodes[n].drain != before.drain)
       (void)pacemaker::set_drain(
           copy, name, next.nodes[n].drain,
-          request_text(next.nodes[n].drain.id, before.drain.id,
+          request_text(next.nodes[n].drain, before.drain,
                        pacemaker::request_of_drain(cib().child("configuration"), name)));
     if (next.nodes[n].is_in_standby != before.is_in_standby)
       (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);

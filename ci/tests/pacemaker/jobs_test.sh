@@ -85,9 +85,13 @@ copy_goes_on() {
   on n1 crm_resource --cleanup --resource web
   all_are_kept
 }
+names_cancellation() { grep 'cancelled: .* --cancel on n3' <(on n1 xvm history app); }
 copy_is_cancelled() {
   begin_copy n1
+  on n2 timeout 30 xvm migrate app n1 --no-wait --reason again
+  on n3 xvm jobs | grep -E 'app +migrate +migrating .* on n1 +-$'
   on n3 xvm migrate app --cancel
+  within 30 names_cancellation
   all_are_kept
   runs_on app n2
 }
@@ -186,7 +190,9 @@ dependents_stop_first() {
   within 30 fails has_mark
   on n1 xvm start db web
   remember
-  on n1 xvm restart db
+  on n1 xvm restart db &
+  while kill -0 $! 2>/dev/null; do fails grep disabled <(on n2 xvm status --brief db app); done
+  wait $!
   within 120 was_rebooted db && within 120 was_rebooted app && has_address && is_clean
 }
 maintenance_ends() {
@@ -244,7 +250,7 @@ check 'a guest keeps its address when its maintenance ends' maintenance_ends
 check 'a drain that all nodes refuse leaves no failure, hold or standby' all_nodes_refuse
 check 'repeated, it finds the node that accepts; undrain brings all back' one_node_refuses
 check 'a copy outlasts probes, a killed service and the restart of a crashed guest' copy_goes_on
-check 'it can be cancelled' copy_is_cancelled
+check 'a repeated command joins it, and it can be cancelled' copy_is_cancelled
 check 'a drain that may reboot leaves a guest whose copy was cancelled' drain_is_cancelled
 check 'xvm stop does not wait for a copy that Pacemaker began' stop_ends_foreign_copy
 check 'a move by Pacemaker to the same node joins it' pacemaker_joins
