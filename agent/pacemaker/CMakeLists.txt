@@ -47,6 +47,7 @@ xvm_test(agent_crm_test
     job_mark_test.cpp
     live_cib_contract_test.cpp
     live_cib_test.cpp
+    resource_history_test.cpp
     needed_resources_test.cpp
     private_attribute_test.cpp
     probe_history_test.cpp

@@ -38,6 +38,21 @@ void finish_migrations(pugi::xml_node cib) {
   }
 }
 
+bool is_off_by(pugi::xml_node history) {
+  pugi::xml_node last;
+  for (const pugi::xml_node action : history.children("lrm_rsc_op")) {
+    if (action.attribute("interval").as_int() != 0) continue;
+    const bool is_pending = action.attribute("op-status").as_int() == -1;
+    if (is_pending) return false;
+    if (action.attribute("call-id").as_int() > last.attribute("call-id").as_int()) last = action;
+  }
+  const std::string_view operation = last.attribute("operation").value();
+  const int code = last.attribute("rc-code").as_int();
+  constexpr int not_running = 7;
+  return !last || (operation == "stop" && code == 0) ||
+         (operation == "monitor" && code == not_running);
+}
+
 void replace_history(pugi::xml_node history, bool runs) {
   const std::string resource = history.attribute("id").value();
   // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
@@ -159,6 +174,22 @@ std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& s
       resources.emplace(found.node().attribute("id").value());
   }
   return resources;
+}
+
+std::vector<RecordedMigration> unconfirmed_migrations(pugi::xml_node cib) {
+  std::vector<RecordedMigration> all;
+  for (const pugi::xpath_node& found :
+       cib.select_nodes("status/node_state/lrm/*/*/lrm_rsc_op[@operation='migrate_to']")) {
+    const pugi::xml_node history = found.node().parent();
+    const char* resource = history.attribute("id").value();
+    const char* target = found.node().attribute("migrate_target").value();
+    if (is_off_by(cib.child("status")
+                      .find_child_by_attribute("node_state", "uname", target)
+                      .first_element_by_path("lrm/lrm_resources")
+                      .find_child_by_attribute("id", resource)))
+      all.push_back({resource, node_of_history(history), target});
+  }
+  return all;
 }
 
 void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,

@@ -51,6 +51,16 @@ std::set<std::string> recorded_guests(pugi::xml_node cib, const std::set<std::st
 // Those whose migrate_to on a member has not been followed by a stop.
 std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& status);
 
+struct RecordedMigration {
+  std::string resource{};
+  std::string source{};
+  std::string target{};
+  friend bool operator==(const RecordedMigration&, const RecordedMigration&) = default;
+};
+
+// Each migrate_to, also a failed or an old one, whose target's own history has the resource off.
+std::vector<RecordedMigration> unconfirmed_migrations(pugi::xml_node cib);
+
 // Where it is active and Pacemaker has exited. To erase that history would not do: while Corosync
 // runs there, every start of the resource would wait for a probe on that node.
 void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,

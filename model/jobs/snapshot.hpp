@@ -125,6 +125,9 @@ struct ResourceState {
   bool is_stopping = false;  // ... a stop
   bool is_migrating = false;
   Node sent_to = no_node;  // by a migrate_to that runs
+  // It is listed there only for a migrate_to in the history of one of the `senders`.
+  Nodes unconfirmed = 0;
+  Nodes senders = 0;
   bool is_unprobed = false;
   bool takes_jobs = true;  // the service can run its methods
   bool can_migrate = true;

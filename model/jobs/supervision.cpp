@@ -152,14 +152,11 @@ class Supervisor : GuestLook {
     const bool may_be_target = state.kind == ResourceKind::guest &&
                                (!has_job() || has_failed_job) && !local.history.was_seen &&
                                !local.history.is_sending;
-    // Until it is fenced, a lost source's history lists the guest here too.
-    const bool may_migrate =
-        state.is_migrating || has_node([](Node, const NodeState& n) { return n.is_unclean; });
-    const bool is_sent_here = state.sent_to == self || (may_migrate && is_here()) ||
+    const bool is_sent_here = state.sent_to == self || has(state.unconfirmed, self) ||
                               (s.plan[r].is_live && has(s.plan[r].starts_on, self));
     const bool is_in_doubt = may_be_forgotten() || state.is_migrating || state.is_unprobed;
     if (may_be_target && is_sent_here) {
-      memory.senders |= state.nodes & ~only(self);
+      memory.senders |= (state.nodes | state.senders) & ~only(self);
     } else if (!may_be_target || memory.has_probed || !is_in_doubt) {
       memory.senders = 0;
     }

@@ -244,8 +244,14 @@ TEST_F(Supervision, ATargetInStandbyHasTheGuestProbedAndAgainWhenTheSourceIsLost
 }
 
 TEST_F(Supervision, AControllerThatStartsAfterTheLossOfTheSourceHasTheGuestProbedToo) {
-  guest().nodes = 3;
+  guest() = {.nodes = 3, .unconfirmed = 1, .senders = 2};
   s.nodes[1] = {.is_member = false, .is_unclean = true};
+  EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
+}
+
+TEST_F(Supervision, ATargetThatHasMissedTheMigrationHasTheGuestProbedToo) {
+  EXPECT_THAT(times_of(Call::probe_here, 30), IsEmpty());
+  guest() = {.nodes = 1, .unconfirmed = 1, .senders = 2};
   EXPECT_THAT(times_of(Call::probe_here, 100), ElementsAre(0));
 }
 
@@ -269,8 +275,7 @@ TEST_F(Supervision, TheTargetHasAGuestProbedThatOnlyTheSourcesHistoryListsThere)
 
 TEST_F(Supervision, TheSourceKeepsItsHistoryIfTheTargetIsLost) {
   local().history.note(Method::probe, Result::success, Reason::healthy);
-  guest().nodes = 3;
-  guest().is_migrating = true;
+  guest() = {.nodes = 3, .is_migrating = true, .unconfirmed = 2, .senders = 1};
   s.nodes[1].is_member = false;
   EXPECT_THAT(times_of(Call::probe_here, 100), IsEmpty());
 }

@@ -155,6 +155,16 @@ class JobSnapshot : public jobs::Snapshot {
     state.has_refused = w_.controls[d].has_refused;
     state.has_unfinished_stop = has_unfinished_stop(w_, d);
     state.has_dependencies = is_ours(state.hold) && has_dependencies(w_, d);
+    for (const NodeId source : NodeSet::first(w_.node_count)) {
+      const auto& sent = p.cells[d][index(source)].migrate_to;
+      if (sent.result == pacemaker::Result::none || !status.active.contains(sent.peer)) continue;
+      const pacemaker::Cell& target = p.cells[d][index(sent.peer)];
+      const bool acts =
+          target.running != pacemaker::Op::none && target.running != pacemaker::Op::monitor;
+      if (acts || target.role == pacemaker::Role::started) continue;
+      state.unconfirmed |= NodeSet::of(sent.peer).bits();
+      state.senders |= NodeSet::of(source).bits();
+    }
     for (const NodeId n : pacemaker::members(p, side_)) {
       if (const node::FaultSet faults = faults_of(w_, n); faults != 0) {
         resources.back().faults.resize(w_.node_count);

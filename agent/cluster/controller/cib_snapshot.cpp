@@ -218,6 +218,12 @@ void CibSnapshot::read_status() {
   for (const std::string& id : pacemaker::migrating_resources(cib(), schedule_.status)) {
     if (const auto r = find(id)) resources[*r].is_migrating = true;
   }
+  for (const pacemaker::RecordedMigration& m : pacemaker::unconfirmed_migrations(cib())) {
+    const auto r = find(m.resource);
+    if (!r || !jobs::has(resources[*r].nodes, node_called(m.target))) continue;
+    resources[*r].unconfirmed |= jobs::only(node_called(m.target));
+    resources[*r].senders |= jobs::only(node_called(m.source));
+  }
   for (const std::string& id : schedule_.probed) {
     if (const auto r = find(id)) resources[*r].is_unprobed = resources[*r].is_busy = true;
   }
