@@ -47,10 +47,10 @@ xvm_test(agent_crm_test
     job_mark_test.cpp
     live_cib_contract_test.cpp
     live_cib_test.cpp
-    resource_history_test.cpp
     needed_resources_test.cpp
     private_attribute_test.cpp
     probe_history_test.cpp
+    resource_history_test.cpp
     schedule_cache_test.cpp
     transition_graph_test.cpp
   LINKS xvm_agent_ocf)

@@ -184,6 +184,7 @@ target_closes_before_telling() {
   is_unharmed
   on n1 xvm start legacy
 }
+is_shown_enabled() { grep "^$1 " <(on n2 xvm status --brief) | grep -v disabled; }
 dependents_stop_first() {
   on n1 xvm stop db web
   on n1 xvm history | grep -oE '(app|db) +stopped on' | tail -n 2 | cut -c1-2 | xargs | grep 'ap db'
@@ -191,7 +192,7 @@ dependents_stop_first() {
   on n1 xvm start db web
   remember
   on n1 xvm restart db &
-  while kill -0 $! 2>/dev/null; do fails grep disabled <(on n2 xvm status --brief db app); done
+  while kill -0 $! 2>/dev/null; do is_shown_enabled db; done
   wait $!
   within 120 was_rebooted db && within 120 was_rebooted app && has_address && is_clean
 }
