@@ -49,6 +49,13 @@ bool has_unknown_disks(const Version& v, const Mark& m) {
   return has_other_disks(v, m) && !v.supersedes_disks(m);
 }
 
+// The guest has left these disks, and cannot have come back unseen. Even on its home they are from
+// an old file, or from a stale copy that a person has migrated there.
+bool has_abandoned_disks(const Census& c, const Version& v, NodeId n) {
+  const Found there = found_on(c, n);
+  return there.seen != Seen::executing && !there.is_related && v.supersedes_disks(there.mark);
+}
+
 // It was read from a hypervisor while no version was known, and nothing has run from it since.
 bool has_no_base(const Version& v) {
   return v.number.stamp == 1 && v.number.amendment != 0 && v.home != NodeId::none;
@@ -118,6 +125,7 @@ bool is_the_guest(const Census& c, const Version& v) {
   // Until a migration has finished, its target shows whatever definition it had before.
   if (here.seen == Seen::incomplete) return false;
   if (!v.exists()) return !yields_to_owner(c);
+  if (has_abandoned_disks(c, v, c.node)) return false;
   if (!rivals.empty()) {
     // Copies that agree leave no doubt about the definition, whichever of them is the guest.
     const NodeSet alike = nodes_that(c, [&](NodeId n) { return found_on(c, n).mark == here.mark; });
@@ -229,7 +237,7 @@ NodeId authoritative_node(const Census& c, const Version& v) {
     return holder;
   }
   if (v.is_at_home()) {
-    if (defined.contains(v.home)) return v.home;
+    if (defined.contains(v.home) && !has_abandoned_disks(c, v, v.home)) return v.home;
     // Other disks on a former home may be an old file's, and must not supersede a running guest's.
     const NodeId former = first_of(changed & v.clear);
     const bool may_run_on = v.home != NodeId::none && found_on(c, v.home).seen == Seen::unknown;
@@ -301,6 +309,24 @@ void keep_doubt(Version& v, const Census& c) {
   const bool is_replaced = !nodes_where(c, Seen::executing).empty() && !(is_clean(v) && has_gap(c));
   if (!is_undoubted || is_replaced || !shows_another_run(c, v)) return;
   if (is_clean(v)) v.phase = Phase::interrupted;
+  ++v.number.amendment;
+}
+
+// The only copy that executes writes to disks that the version has superseded. A lost record may
+// have told that the cluster booted it, so the guest has two histories. Without a home, no node's
+// definition settles that.
+void keep_fork(Version& v, const Census& c) {
+  const NodeSet executing = nodes_where(c, Seen::executing);
+  if (executing.size() != 1 || !has_gap(c) || v.phase == Phase::chosen ||
+      (v.phase == Phase::changing && v.home == NodeId::none) ||
+      !v.supersedes_disks(found_on(c, first_of(executing)).mark))
+    return;
+  Census there = c;
+  there.node = first_of(executing);
+  if (is_the_guest(there, v)) return;
+  v.phase = Phase::changing;
+  v.home = NodeId::none;
+  v.clear = {};
   ++v.number.amendment;
 }
 
@@ -431,7 +457,8 @@ bool is_change(const Census& c, const Version& v) {
 }
 
 Standing standing_of(const Ruling& r, const Census& c) {
-  const auto [seen, mark] = found_on(c, c.node);
+  const Seen seen = found_on(c, c.node).seen;
+  const Mark mark = found_on(c, c.node).mark;
   if (mark == Mark{}) return Standing::current;
   if (mark == r.current.mark) {
     // What was adopted and has not run yet loses to an unread version, or to a copy that resumes.
@@ -440,7 +467,10 @@ Standing standing_of(const Ruling& r, const Census& c) {
     const bool may_lose = c.occasion != Occasion::boot && (!is_complete(c) || has_active_domain(c));
     return is_adopted && may_lose ? Standing::edit : Standing::current;
   }
-  const bool is_made_since = newest(c).clear.contains(c.node) && mark != newest(c).mark;
+  const bool has_replaced_guest = newest(c).is_at_home() && newest(c).home == c.node &&
+                                  has_abandoned_disks(c, newest(c), c.node);
+  const bool is_made_since =
+      (newest(c).clear.contains(c.node) && mark != newest(c).mark) || has_replaced_guest;
   // This node adopted it for a boot that came to nothing, and the guest has run past it elsewhere.
   const Version& own = c.kept[index(c.node)].version;
   const bool has_never_run =
@@ -466,7 +496,8 @@ bool must_ask_peers(const Census& c) {
 
 Ruling rule(const Census& c) {
   const Version& known = newest(c);
-  const auto [seen, mark] = found_on(c, c.node);
+  const Seen seen = found_on(c, c.node).seen;
+  const Mark mark = found_on(c, c.node).mark;
   Ruling r{.current = known, .source = known.exists() ? Source::store : Source::nothing};
   const bool follows = is_active(seen) && is_the_guest(c, known);
   if (follows) {
@@ -488,6 +519,7 @@ Ruling rule(const Census& c) {
   const bool may_be_arriving =
       is_active(seen) && known.is_at_home() && c.occasion == Occasion::watch && !has_gap(c);
   if (!follows && !may_be_arriving) keep_doubt(r.current, c);
+  if (!follows) keep_fork(r.current, c);
   keep_contradiction(r.current, c);
   if (c.occasion == Occasion::boot) prepare_boot(r, c);
   r.standing = standing_of(r, c);

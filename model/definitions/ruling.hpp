@@ -50,6 +50,8 @@ struct Kept {
 struct Found {
   Seen seen = Seen::unknown;
   Mark mark{};  // where the domain is defined or active
+  // A snapshot, a commit or a known block copy leads from the disks of newest() to these.
+  bool is_related = true;
 };
 
 struct Census {

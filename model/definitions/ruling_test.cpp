@@ -56,6 +56,33 @@ TEST_F(ARuling, BootsTheStoredVersionAndNotALeftover) {
   EXPECT_EQ(r.veto, Reason::none);
 }
 
+TEST_F(ARuling, ReturnsToSupersededDisksUnseenOnlyByACommit) {
+  runs_on(n1);
+  has(n1, Seen::defined, base);
+  EXPECT_EQ(rule(c).current.mark, base);
+  c.found[0].is_related = false;
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  EXPECT_EQ(rule(c).standing, Standing::edit);
+  c.occasion = Occasion::save;
+  c.found[0].seen = Seen::paused;
+  EXPECT_EQ(rule(c).current.mark, overlay);
+  c.found[0].seen = Seen::executing;
+  EXPECT_EQ(rule(c).current.mark, base);
+}
+
+TEST_F(ARuling, AsksAPersonIfLostRecordsMayHideABootFromSupersededDisks) {
+  keep_on_nodes();
+  c.occasion = Occasion::save;
+  has(n3, Seen::executing, base);
+  EXPECT_NE(rule(c).current.phase, Phase::changing);
+  c.kept[2].version = {};
+  c.kept.fill({true, rule(c).current});
+  c.occasion = Occasion::boot;
+  has(n3, Seen::absent, {});
+  has(n2, Seen::defined, overlay);
+  EXPECT_EQ(rule(c).veto, Reason::change_unconfirmed);
+}
+
 TEST_F(ARuling, AppliesAnEditOfAStoppedGuestOnAnyNode) {
   has(n3, Seen::defined, edited);
   const Ruling r = rule(c);

@@ -82,8 +82,15 @@ Census take_census(const Scene& s, Occasion occasion, NodeId n) {
   }
   const NodeSet first = NodeSet::of(s.self).with(n);
   for (const NodeId node : first) ask_node(s, node, c);
-  if (!must_ask_peers(c)) return c;
-  for (const NodeId peer : c.nodes.without(first)) ask_node(s, peer, c);
+  if (must_ask_peers(c)) {
+    for (const NodeId peer : c.nodes.without(first)) ask_node(s, peer, c);
+  }
+  const std::uint8_t stored = xml_of(newest(c).mark).image;
+  for (const NodeId node : c.nodes) {
+    definitions::Found& found = c.found[index(node)];
+    const std::uint8_t image = xml_of(found.mark).image;
+    found.is_related = lies_on(s.history, image, stored) || lies_on(s.history, stored, image);
+  }
   return c;
 }
 

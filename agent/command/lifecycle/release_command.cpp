@@ -171,7 +171,8 @@ class Departure {
     }
     if (!wishes_.node.empty()) home_ = p_.names.id_of(wishes_.node).value_or(NodeId::none);
     if (home_ == NodeId::none) return fmt::format("--node: {} cannot run it", wishes_.node);
-    const auto [seen, mark] = t_.census.found[index(home_)];
+    const Seen seen = t_.census.found[index(home_)].seen;
+    const definitions::Mark mark = t_.census.found[index(home_)].mark;
     if (seen == Seen::unknown) {
       return fmt::format("cannot reach {}: {}", p_.name_of(home_), t_.looks[index(home_)].trouble);
     }

@@ -57,6 +57,12 @@ class CensusTaker {
     for (StoredVersion& stored : versions_) {
       if (stored.version == best) t_.newest = std::move(stored);
     }
+    for (const NodeId n : c.nodes) {
+      if (!best.supersedes_disks(c.found[index(n)].mark)) continue;
+      const VersionContent& stored = t_.newest.content;
+      c.found[index(n)].is_related =
+          has_related_disks(t_.looks[index(n)].definition, stored.definition, stored.copies);
+    }
     c.details_changed = details_differ(t_.newest, t_.subject(), c.node);
     return std::move(t_);
   }

@@ -7,6 +7,7 @@
 #include <fmt/format.h>
 #include <pugixml.hpp>
 
+#include <algorithm>
 #include <charconv>
 #include <set>
 #include <sstream>
@@ -84,6 +85,26 @@ std::vector<DiskImage> block_copies_in(std::string_view live_xml) {
                       mirror.child("format").attribute("type").as_string("raw")});
   }
   return copies;
+}
+
+bool has_related_disks(std::string_view definition, std::string_view other,
+                       const std::vector<DiskImage>& copies) {
+  std::set<std::string> bases;
+  for (const std::string_view xml : {definition, other}) {
+    const pugi::xml_document document = document_of(xml);
+    for (const pugi::xpath_node& base : document.select_nodes("//disk//backingStore/source"))
+      bases.insert(path_in(base.node()));
+  }
+  for (const WritableDisk& now : disks_written_by(definition)) {
+    const auto is_copy = [&](const DiskImage& copy) { return copy.path == now.image.path; };
+    for (const WritableDisk& before : disks_written_by(other)) {
+      if (now.image.disk == before.image.disk && now.source != before.source &&
+          !bases.contains(now.image.path) && !bases.contains(before.image.path) &&
+          std::ranges::none_of(copies, is_copy))
+        return false;
+    }
+  }
+  return true;
 }
 
 std::vector<std::string> files_of_backup(std::string_view backup_xml) {

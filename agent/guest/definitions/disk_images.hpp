@@ -33,6 +33,11 @@ std::string list_of_disks(const std::vector<WritableDisk>& disks);
 // The targets of the block copies in a running domain's XML.
 std::vector<DiskImage> block_copies_in(std::string_view live_xml);
 
+// Whether each disk that both have is the same image, lies on the other's by the XML, or is one of
+// the `copies`.
+bool has_related_disks(std::string_view definition, std::string_view other,
+                       const std::vector<DiskImage>& copies);
+
 // The scratch and target files in the XML of a backup job.
 std::vector<std::string> files_of_backup(std::string_view backup_xml);
 

@@ -22,6 +22,21 @@ TEST(DiskImages, ThatTheGuestCannotWriteLeaveItsDisksTheSame) {
   EXPECT_NE(plain.text, more.text);
 }
 
+TEST(DiskImages, AreRelatedByASnapshotAKnownCopyOrAnotherNumberOfDisks) {
+  const auto on = [](const std::string& sources) {
+    return with_disks("<disk>" + sources + "<target dev='vdb'/></disk>");
+  };
+  const std::string base = on("<source file='/a'/>");
+  const std::string copy = on("<source file='/c'/>");
+  const std::string overlay =
+      on("<source file='/b'/><backingStore><source file='/a'/></backingStore>");
+  EXPECT_TRUE(has_related_disks(base, overlay, {}));
+  EXPECT_TRUE(has_related_disks(overlay, base, {}));
+  EXPECT_TRUE(has_related_disks(base, with_disks(vda), {}));
+  EXPECT_FALSE(has_related_disks(base, copy, {}));
+  EXPECT_TRUE(has_related_disks(base, copy, {{"vdb", "/a", "raw"}}));
+}
+
 TEST(DiskImages, OfEveryKindAreToldApart) {
   std::set<std::uint64_t> marks;
   for (const char* source : {"file='/a'", "file='/b'", "dev='/dev/a'", "name='rbd/a'",
