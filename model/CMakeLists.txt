@@ -40,6 +40,7 @@ xvm_room(model
     jobs/request.cpp
     jobs/reservation.cpp
     jobs/snapshot.cpp
+    jobs/storage_guard.cpp
     jobs/submission.cpp
     jobs/supervision.cpp
     placement/capacity.cpp
@@ -115,6 +116,7 @@ xvm_test(model_jobs_test
     jobs/leave_test.cpp
     jobs/reboot_test.cpp
     jobs/request_test.cpp
+    jobs/storage_guard_test.cpp
     jobs/supervision_test.cpp
   LINKS xvm_model)
 

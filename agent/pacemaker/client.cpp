@@ -261,10 +261,6 @@ std::string CrmClient::circumstances() const {
   return all;
 }
 
-bool CrmClient::lacks_quorum() const {
-  return cib().has(fmt::format("/cib[not({})]", quorate_cib));
-}
-
 CommandRun CrmClient::ask_node_name() const { return run_crm_tool(*this, "crm_node", {"--name"}); }
 
 Schedule CrmClient::read(ScheduleDetail detail) const {

@@ -65,7 +65,6 @@ struct CrmClient {
   // Differs after what makes Pacemaker plan anew: a change of the configuration, the members or a
   // node attribute, or a failure. It has the ids of all is-managed attributes. Empty: no answer.
   std::string circumstances() const;
-  bool lacks_quorum() const;         // false also if that is unknown
   CommandRun ask_node_name() const;  // as the cluster calls this node
 
   // The cluster as it is now, and what it is about to do.

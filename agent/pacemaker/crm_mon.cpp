@@ -229,7 +229,7 @@ std::optional<CrmStatus> read_crm_status(std::string_view xml) {
   }
   for (const pugi::xpath_node& found : root.child("resources").select_nodes(".//resource")) {
     CrmResource one = read_crm_resource(found.node());
-    (is_reservation(one.id) ? status.reservations : status.resources).push_back(std::move(one));
+    (is_internal(one.id) ? status.internal : status.resources).push_back(std::move(one));
   }
   for (const pugi::xml_node node : root.child("node_history").children("node")) {
     for (const pugi::xml_node element : node.children("resource_history")) {

@@ -18,10 +18,15 @@ namespace xvm::agent {
 inline constexpr const char* crm_mon_path = "/usr/sbin/crm_mon";
 inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 
-// The resource that reserves a node (model/jobs/reservation.hpp) has its name after this. Only the
-// controller sees it among the resources.
+// The resource that reserves a node (model/jobs/reservation.hpp) has its name after this.
 inline constexpr std::string_view reservation_prefix = "xvm-job-target-";
 constexpr bool is_reservation(std::string_view id) { return id.starts_with(reservation_prefix); }
+// The guard (model/jobs/storage_guard.hpp). The ids of its clone and constraints begin with it.
+inline constexpr std::string_view guard_id = "ha-xvm.guard";
+// Only the controller sees these among the resources.
+constexpr bool is_internal(std::string_view id) {
+  return is_reservation(id) || id.starts_with(guard_id);
+}
 
 struct CrmNode {
   std::string name{};
@@ -75,7 +80,7 @@ struct CrmStatus {
   std::vector<CrmResource> resources{};
   std::vector<CrmHistory> history{};
   std::optional<bool> is_quorate{};  // none: there is no designated controller to tell
-  std::vector<CrmResource> reservations{};
+  std::vector<CrmResource> internal{};
 
   // Null: the cluster has none of that name.
   const CrmNode* node(std::string_view name) const;

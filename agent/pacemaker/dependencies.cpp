@@ -57,7 +57,7 @@ class DependencyReader {
 
   void read_names() {
     for (const pugi::xpath_node& one : configuration_.select_nodes("resources//primitive")) {
-      if (is_reservation(text(one.node(), "id"))) continue;
+      if (is_internal(text(one.node(), "id"))) continue;
       const std::size_t position = found.primitives.size();
       found.primitives.push_back(one.node());
       for (pugi::xml_node outer = one.node(); outer.attribute("id"); outer = outer.parent()) {

@@ -8,6 +8,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <iterator>
 #include <sstream>
 #include <vector>
@@ -99,6 +100,13 @@ std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout
   pugi::xml_document resources;
   if (!read.succeeded() || !resources.load_string(read.output.c_str())) return std::nullopt;
   return job_of(find_primitive(resources, resource));
+}
+
+bool has_expired_reservation(const CrmClient& crm, const std::string& self) {
+  const std::string id = std::string(reservation_prefix) + self;
+  std::error_code unknown;
+  return !std::filesystem::exists("/run/resource-agents/" + id + ".state", unknown) && !unknown &&
+         crm.cib().has("/cib/configuration/resources/primitive[@id='" + id + "']");
 }
 
 std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration) {

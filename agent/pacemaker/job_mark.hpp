@@ -8,6 +8,7 @@
 //   <nvpair name="xvm-requester" value="..."/>      the same beside that
 #pragma once
 
+#include "agent/pacemaker/client.hpp"
 #include "model/jobs/job.hpp"
 
 #include <pugixml.hpp>
@@ -33,6 +34,8 @@ void set_job(pugi::xml_node primitive, const JobMark& mark);
 void erase_job_marks(pugi::xml_node configuration);
 // Pacemaker passes no meta attribute of ours to the agent. Nothing: it does not answer.
 std::optional<JobMark> ask_job(const std::string& resource, std::int64_t timeout_ms);
+// It is configured for this node, but has stopped. False also if that is unknown.
+bool has_expired_reservation(const CrmClient& crm, const std::string& self);
 // By resource.
 std::map<std::string, JobMark> jobs_in(pugi::xml_node configuration);
 

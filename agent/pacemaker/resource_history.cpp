@@ -53,6 +53,13 @@ bool is_off_by(pugi::xml_node history) {
          (operation == "monitor" && code == not_running);
 }
 
+pugi::xml_node history_on(pugi::xml_node cib, const char* resource, const char* node) {
+  return cib.child("status")
+      .find_child_by_attribute("node_state", "uname", node)
+      .first_element_by_path("lrm/lrm_resources")
+      .find_child_by_attribute("id", resource);
+}
+
 void replace_history(pugi::xml_node history, bool runs) {
   const std::string resource = history.attribute("id").value();
   // Without a digest of its parameters, a start would be repeated; a monitor is only scheduled
@@ -176,6 +183,11 @@ std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& s
   return resources;
 }
 
+bool is_off_on(pugi::xml_node cib, const std::string& resource, const std::string& node) {
+  const pugi::xml_node history = history_on(cib, resource.c_str(), node.c_str());
+  return !history.child("lrm_rsc_op").empty() && is_off_by(history);
+}
+
 std::vector<RecordedMigration> unconfirmed_migrations(pugi::xml_node cib) {
   std::vector<RecordedMigration> all;
   for (const pugi::xpath_node& found :
@@ -183,10 +195,7 @@ std::vector<RecordedMigration> unconfirmed_migrations(pugi::xml_node cib) {
     const pugi::xml_node history = found.node().parent();
     const char* resource = history.attribute("id").value();
     const char* target = found.node().attribute("migrate_target").value();
-    if (is_off_by(cib.child("status")
-                      .find_child_by_attribute("node_state", "uname", target)
-                      .first_element_by_path("lrm/lrm_resources")
-                      .find_child_by_attribute("id", resource)))
+    if (is_off_by(history_on(cib, resource, target)))
       all.push_back({resource, node_of_history(history), target});
   }
   return all;

@@ -51,6 +51,9 @@ std::set<std::string> recorded_guests(pugi::xml_node cib, const std::set<std::st
 // Those whose migrate_to on a member has not been followed by a stop.
 std::set<std::string> migrating_resources(pugi::xml_node cib, const CrmStatus& status);
 
+// By that node's own history, whatever those of other nodes say. False while a probe is due.
+bool is_off_on(pugi::xml_node cib, const std::string& resource, const std::string& node);
+
 struct RecordedMigration {
   std::string resource{};
   std::string source{};

@@ -2,6 +2,7 @@
 
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
+#include "agent/pacemaker/crm_mon.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
 #include "model/placement/fallback.hpp"
 
@@ -108,7 +109,7 @@ std::vector<Rule> read_rules(pugi::xml_node configuration) {
   std::vector<Rule> all;
   for (const pugi::xml_node one : configuration.child("constraints").children()) {
     const std::string_view kind = one.name();
-    if (attribute_of(one, "id").starts_with("xvm-job-") ||
+    if (attribute_of(one, "id").starts_with("xvm-job-") || is_internal(attribute_of(one, "id")) ||
         attribute_of(one, "id").starts_with(placement::fallback_prefix))
       continue;
     if (attribute_of(one, "id").starts_with("cli-prefer-") && is_ours(owner_of_constraint(one)))

@@ -84,8 +84,7 @@ Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
   Schedule schedule{.status = read_crm_status(xml).value_or(CrmStatus{})};
   for (const pugi::xml_node action : root.child("actions").children()) {
     ScheduledAction a = read_scheduled_action(action);
-    (is_reservation(a.subject) ? schedule.reservation_actions : schedule.actions)
-        .push_back(std::move(a));
+    (is_internal(a.subject) ? schedule.internal_actions : schedule.actions).push_back(std::move(a));
   }
   for (const pugi::xml_node weight : root.child("allocations").children("node_weight")) {
     const std::string node = weight.attribute("node").value();

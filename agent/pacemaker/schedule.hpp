@@ -38,7 +38,7 @@ struct Schedule {
   std::map<std::string, std::set<std::string>>
       banned{};  // by resource: nodes with a negative score
   std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
-  std::vector<ScheduledAction> reservation_actions{};
+  std::vector<ScheduledAction> internal_actions{};
   bool is_futile = false;  // the transition cannot begin any action
   std::string cib{};       // that it is of
 

@@ -28,6 +28,7 @@ install(TARGETS xvm_register RUNTIME DESTINATION ${root}/util)
 # Where Pacemaker looks for ocf:ha-xvm:guest.
 install(TARGETS ocf_guest RUNTIME DESTINATION usr/lib/ocf/resource.d/ha-xvm)
 install(PROGRAMS ocf/reservation DESTINATION usr/lib/ocf/resource.d/ha-xvm)
+install(PROGRAMS ocf/guard DESTINATION usr/lib/ocf/resource.d/xvm-internal)
 install(PROGRAMS bin/drbd-hook DESTINATION ${root}/bin)
 install(FILES bin/functions DESTINATION ${root}/bin)
 install(FILES etc/config etc/debug etc/SUNW.xvm etc/SUNW.xvm.sungds DESTINATION ${root}/etc)

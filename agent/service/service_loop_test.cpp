@@ -105,14 +105,6 @@ TEST_F(ServiceLoop, IsExpectedToChangeTheClusterWhileAGuestIsHeld) {
   EXPECT_TRUE(pacemaker::may_plan_anew("", ""));
 }
 
-TEST_F(ServiceLoop, TellsALackOfQuorumFromACibThatDoesNotAnswer) {
-  EXPECT_FALSE(programs.crm.lacks_quorum());
-  cluster.run(R"(sed -i 's/have-quorum="[a-z1]*"/have-quorum="0"/' cib)");
-  EXPECT_TRUE(programs.crm.lacks_quorum());
-  cluster.command("cibadmin", "exit 124");
-  EXPECT_FALSE(programs.crm.lacks_quorum());
-}
-
 TEST_F(ServiceLoop, ReleasesTheHoldOfANodeThatDied) {
   this_node_is("n2");
   EXPECT_EQ(pacemaker::take_hold(programs.crm, {"web-rs"}).error, "");

@@ -53,7 +53,8 @@ bool has_storage(const Machine& m) {
 }
 
 bool awaits_reservation(const Machine& m, unsigned side) {
-  return !(m.v.storage->reservation_stopping & m.v.parts[side].members).empty();
+  const NodeSet stopping = m.v.storage->reservation_stopping | m.v.storage->guard_stopping;
+  return !(stopping & m.v.parts[side].members).empty();
 }
 
 bool has_managed_companion(const Machine& m, NodeId n) {
@@ -81,6 +82,8 @@ void lose_companions(Machine& m, NodeId n) {
   storage.started = storage.started.without(n);
   storage.reservation_started = storage.reservation_started.without(n);
   storage.reservation_stopping = storage.reservation_stopping.without(n);
+  storage.guard_started = storage.guard_started.without(n);
+  storage.guard_stopping = storage.guard_stopping.without(n);
   storage.left_mounted = storage.left_mounted.without(n);
   for_each_resource(m, [&](ResourceId r) {
     if (m.v.resource(r).address == n) m.v.resource(r).address = NodeId::none;

@@ -47,12 +47,21 @@ struct Revision {
         storage.reservation_stopping | (started & online).without(allowed);
   }
 
+  void plan_guard(NodeSet online) {
+    Storage& storage = *m.v.storage;
+    const NodeSet open = does_quorum_allow(true) ? online & a.available : NodeSet{};
+    storage.guard_started = storage.guard_started | (open & storage.guarded);
+    storage.guard_stopping =
+        storage.guard_stopping | (storage.guard_started & online).without(open);
+  }
+
   void plan_storage() {
     const NodeSet started = m.v.storage->started, online = online_members(m, side);
     NodeSet wanted = does_quorum_allow(true) ? a.storage : NodeSet{};
     if (!does_quorum_allow(false)) wanted = wanted & started;
     can_storage_run = !(wanted & online).empty();
     plan_reservations(online, wanted & a.available);
+    plan_guard(online);
     if (!m.v.storage->managed) return;
     Side& s = part();
     const NodeSet unwanted = started.without(wanted);

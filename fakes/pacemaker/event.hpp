@@ -226,8 +226,13 @@ struct Shutdown {
   friend constexpr bool operator==(const Shutdown&, const Shutdown&) = default;
 };
 
+struct GuardStopped {  // see Storage::guarded
+  NodeId node = NodeId::none;
+  friend constexpr bool operator==(const GuardStopped&, const GuardStopped&) = default;
+};
+
 using Event = std::variant<Command, OpEnded, TimerExpired, NodeJoined, NodeLost, Parted, Healed,
-                           FenceEnded, Respawned, Reconfigured, Erase, Shutdown>;
+                           FenceEnded, Respawned, Reconfigured, Erase, Shutdown, GuardStopped>;
 static_assert(std::is_trivially_copyable_v<Event>);
 
 }  // namespace xvm::fakes::pacemaker

@@ -125,8 +125,13 @@ struct Storage {
   NodeSet reserved = {};
   NodeSet reservation_started = {};
   NodeSet reservation_stopping = {};
+  // A clone on these nodes stops before the storage (model/jobs/storage_guard.hpp). Its stop lasts
+  // until GuardStopped.
+  NodeSet guarded = {};
+  NodeSet guard_started = {};
+  NodeSet guard_stopping = {};
   bool managed = true;
-  std::uint8_t even = 0;
+  std::array<std::uint8_t, 3> even{};
   friend constexpr bool operator==(const Storage&, const Storage&) = default;
 };
 

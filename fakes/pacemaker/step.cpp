@@ -67,6 +67,13 @@ struct Dispatch {
     for (unsigned side = 0; side < sides; ++side) abort_transition(m, side);
     for (unsigned side = 0; side < sides; ++side) proceed(m, side);
   }
+  void operator()(const GuardStopped& e) {
+    Storage& storage = *m.v.storage;
+    const NodeSet stopped = storage.guard_stopping & NodeSet::of(e.node);
+    storage.guard_started = storage.guard_started.without(stopped);
+    storage.guard_stopping = storage.guard_stopping.without(stopped);
+    for (unsigned side = 0; side < sides; ++side) proceed(m, side);
+  }
   void operator()(const Erase& e) {
     if (known(e.resource, e.by)) on_erase(m, e);
   }

@@ -10,6 +10,7 @@
 #include "model/jobs/reboot.hpp"
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
+#include "model/jobs/storage_guard.hpp"
 #include "model/jobs/supervision.hpp"
 
 #include <algorithm>
@@ -221,6 +222,7 @@ Decision decide(const Snapshot& s, Host& host) {
   begin_boot_checks(look);
   evacuate(look);
   keep_capacity(look);
+  keep_guard(look);
   // The commit may fail.
   if (look.has_edited()) decision.wake_at(host.now_s + 1);
   host.has_committed = false;

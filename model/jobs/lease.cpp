@@ -15,8 +15,8 @@ bool is_job_of_lease(const MonitorView& v, JobState state) {
 
 // Without an answer from the CIB, only a copy that is still arriving is surely not the guest.
 bool is_ahead_of_pacemaker(const MonitorView& v) {
-  // Without quorum no job can be told, and Pacemaker must stop the guest before its storage.
-  if (!v.is_quorate && v.here == Seen::executing) return false;
+  // Nobody has told Pacemaker in time, and it must stop the guest before its storage.
+  if (v.has_expired_reservation && v.here == Seen::executing) return false;
   if (v.job) return v.job == JobState::migrating && v.is_target;
   return v.lease.is_void() && v.here == Seen::incomplete;
 }

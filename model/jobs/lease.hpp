@@ -64,7 +64,7 @@ struct MonitorView {
   // In the CIB. Nothing: that was not read, or gave no answer.
   std::optional<JobState> job{};
   bool is_target = false;
-  bool is_quorate = true;  // also if that is unknown
+  bool has_expired_reservation = false;  // this node
 };
 
 // The probes of all nodes agree by the CIB, since a job is not told while they run.

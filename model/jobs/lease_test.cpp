@@ -37,11 +37,11 @@ TEST(MonitorDuringJob, LooksAgainWhenTheLeaseOrItsMethodEndsOrAReportIsDue) {
   EXPECT_TRUE(monitor_looks_again(stopped, now));
 }
 
-TEST(MonitorDuringJob, AProbeReportsTheGuestOnATargetWithoutQuorum) {
+TEST(MonitorDuringJob, AProbeReportsTheGuestOnceItsReservationHasExpired) {
   MonitorView view{
       .here = Seen::executing, .is_probe = true, .job = JobState::migrating, .is_target = true};
   EXPECT_EQ(reported(view, Result::success), Result::not_running);
-  view.is_quorate = false;
+  view.has_expired_reservation = true;
   EXPECT_EQ(reported(view, Result::success), Result::success);
   view.here = Seen::incomplete;
   EXPECT_EQ(reported(view, Result::success), Result::not_running);

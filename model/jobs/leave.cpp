@@ -2,6 +2,8 @@
 
 #include "model/jobs/hold_review.hpp"
 
+#include <algorithm>
+
 namespace xvm::jobs {
 namespace {
 
@@ -22,6 +24,10 @@ bool is_incoming(const Look& look, Resource r) {
   const ResourceState& state = look.s.resources[r];
   return state.is_migrating && state.is_managed && !state.is_failed && !local.memory.has_probed;
 }
+
+// Pacemaker would wait for that stop too, but a new DC knows nothing of it, and would let
+// Pacemaker exit before the guest is off.
+bool runs_stop(const LocalGuest& guest) { return guest.history.is_stopping; }
 
 }  // namespace
 
@@ -76,14 +82,15 @@ void judge_leave(Look& look) {
     const GuestMemory& memory = look.host.guests[r].memory;
     const bool may_be_here =
         is_set_by_us(state.hold) && !memory.is_absent && state.kind != ResourceKind::foreign_guest;
-    if (may_be_here || is_incoming(look, r) || memory.review.is_open() ||
-        has_refusal_to_clear(look.s, r) || !look.holds.is_known())
+    if (may_be_here || is_incoming(look, r) || runs_stop(look.host.guests[r]) ||
+        memory.review.is_open() || has_refusal_to_clear(look.s, r) || !look.holds.is_known())
       delay = r;
   }
   if (!delay) delay = look.holds.dependency_left_behind();
   if (!delay || !look.host.leave) return;
   node::LeaveTimeout& timeout = *look.host.leave;
-  if (has_pending_action(look.s)) timeout.note_pending_action(look.host.now_s);
+  if (has_pending_action(look.s) || std::ranges::any_of(look.host.guests, runs_stop))
+    timeout.note_pending_action(look.host.now_s);
   look.decision.wake_at(look.host.now_s + 1);
 }
 

@@ -40,6 +40,15 @@ TEST_F(Leave, WaitsForAGuestElsewhereOnlyWhileLibvirtShowsACopyHere) {
   EXPECT_FALSE(look().delays_leave);
 }
 
+TEST_F(Leave, OutwaitsAStopThatPacemakerHasForgotten) {
+  guest().nodes = 0;
+  local().history.is_stopping = true;
+  EXPECT_THAT(times_when([](const Decision& d) { return !d.delays_leave; }, 600), IsEmpty());
+  EXPECT_GT(host.leave.value_or(node::LeaveTimeout{}).left_s(host.now_s), 0);
+  local().history.is_stopping = false;
+  EXPECT_FALSE(look().delays_leave);
+}
+
 TEST_F(Leave, WaitsForNoProbeInItsLastTryButGetsNoNodeFenced) {
   hold();
   guest().is_busy = true;

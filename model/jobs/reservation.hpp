@@ -8,7 +8,8 @@
 namespace xvm::jobs {
 
 // Its stop ends after so long even if no controller has removed it, since no guest is recovered
-// meanwhile. agent/package/ocf/reservation has the same time.
+// meanwhile. It then does what the guard's stop does (storage_guard.hpp), which waits as long.
+// agent/package/ocf/reservation has the same time.
 inline constexpr std::int64_t reservation_wait_s = 870;
 
 // Any other resource that the guest needs stops only after an action on the source.

@@ -80,6 +80,7 @@ struct NodeSettings {
   Drain drain{};
   bool is_in_standby = false;
   bool is_reserved = false;  // see reservation.hpp
+  bool is_guarded = false;   // see storage_guard.hpp
   friend constexpr bool operator==(const NodeSettings&, const NodeSettings&) = default;
 };
 

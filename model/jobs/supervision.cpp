@@ -4,7 +4,6 @@
 #include "model/jobs/guest_request.hpp"
 #include "model/jobs/hold_review.hpp"
 #include "model/jobs/leave.hpp"
-#include "model/jobs/reservation.hpp"
 
 #include <algorithm>
 
@@ -124,15 +123,11 @@ class Supervisor : GuestLook {
   // fencing erases that, and a new DC may never hear of it.
   bool may_be_forgotten() const {
     if (lost_senders() != 0) return true;
-    // Without quorum no job can be told, and its reservation only delays the stop of the storage.
-    const Node self = look.host.self;
-    if (!s.is_quorate && settings.job.may_have_arrived_on(self) && loses_reservation(s, self))
-      return !is_here();
     if (memory.senders == 0) return false;
     // Under a job, senders are noted only after its migrate_to has failed.
     if (has_job()) return true;
-    // In standby, a new DC would stop the storage before any controller could react.
-    if (state.is_migrating) return !is_here() && !s.is_open(self);
+    // A new DC would let Pacemaker exit here before any controller could react.
+    if (state.is_migrating) return !is_here() && !s.is_open(look.host.self);
     const bool is_known_here =
         is_here() && (state.is_pending || local.history.has_arrived || local.history.was_started);
     return (state.nodes & memory.senders) == 0 && !state.is_unprobed && !is_known_here;

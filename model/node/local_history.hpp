@@ -29,7 +29,8 @@ struct LocalHistory {
   bool has_failed = false;      // ... and not only unreachable, or in the middle of a migration
   bool was_taken_away = false;  // ... or gone: a person has migrated or saved it
   bool is_sending = false;      // migrate_to runs here now
-  bool was_cancelled = false;   // the last one, by a person
+  bool is_stopping = false;     // a stop of Pacemaker does
+  bool was_cancelled = false;   // the last migrate_to, by a person
   bool was_started = false;
   bool was_brought_back = false;  // that start found it running somewhere
   bool has_arrived = false;

@@ -157,8 +157,9 @@ std::int64_t Course<W>::due_us(const Choice& c) {
     case Kind::room_look: return now_us_ + latency_.between(100 * ms, second);
     case Kind::reservation_expires: return now_us_ + jobs::reservation_wait_s * second;
     case Kind::progress_look: return now_us_ + copies_[c.domain].look_every_us();
-    // No dice: the watcher must not shift the latencies that a saved scenario draws.
+    // No dice: these two must not shift the latencies that a saved scenario draws.
     case Kind::change_saved: return now_us_ + 20 * ms + now_us_ % (280 * ms);
+    case Kind::guard_stops: return now_us_ + 50 * ms + now_us_ % (250 * ms);
     case Kind::late: return now_us_ + latency_.of_late();
     case Kind::vanish: return now_us_ + latency_.between(ms, 60 * second);
     case Kind::evacuated:

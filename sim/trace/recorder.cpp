@@ -54,6 +54,7 @@ bool is_progress(Kind kind) {
     case Kind::progress_look:
     case Kind::host_look:
     case Kind::room_look:
+    case Kind::guard_stops:
     case Kind::admin_answers:
     case Kind::admin_timeout:
     case Kind::stack_timer: return true;

@@ -14,6 +14,7 @@
 #include "sim/world/judge.hpp"
 #include "sim/world/landing.hpp"
 #include "sim/world/restart_demand.hpp"
+#include "sim/world/storage_guard.hpp"
 
 namespace xvm::sim {
 
@@ -206,7 +207,8 @@ struct Applier {
       case Kind::resumes_fail: d().places[index(c.node)].resumes_fail = c.detail != 0; return;
       case Kind::storage_outage: return lose_storage();
       case Kind::room_look: return look_for_room(at());
-      case Kind::reservation_expires: return expire_reservation(w, c.node, s);
+      case Kind::reservation_expires: return end_guard_stop(w, c.node, true, s);
+      case Kind::guard_stops: return end_guard_stop(w, c.node, false, s);
       case Kind::restart_demanded: return demand_restart(at(), static_cast<Demand>(c.detail), s);
       case Kind::register_again: return register_again(w, c.domain, c.node);
       case Kind::command:

@@ -143,7 +143,6 @@ enum class HoldExcuse : std::uint8_t {
   blocked,        // by on-fail=block
   moved_by_hand,  // or started so
   failed_stop,    // on a node that leaves, which no hold may prevent
-  new_dc,         // it does not know of a stop under way (docs/developers/limits.md)
   no_quorum,
   // Of the guest that is needed.
   lost_storage,

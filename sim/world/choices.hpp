@@ -11,6 +11,7 @@
 #include "sim/world/cluster.hpp"
 #include "sim/world/controller.hpp"
 #include "sim/world/landing.hpp"
+#include "sim/world/storage_guard.hpp"
 
 #include <optional>
 
@@ -200,8 +201,11 @@ struct Lister {
            method_timed_by(w, domain, t));
     }
     if constexpr (PacemakerWorld<W>) {
-      for (const NodeId n : w.pacemaker.storage.reservation_stopping) {
-        if (domain == 0 && w.has_clock && awake(w, n)) push(Kind::reservation_expires, n);
+      const pacemaker::Storage& storage = w.pacemaker.storage;
+      for (const NodeId n : storage.reservation_stopping | storage.guard_stopping) {
+        if (domain != 0 || !awake(w, n)) continue;
+        if (w.has_clock) push(Kind::reservation_expires, n);
+        if (storage.guard_stopping.contains(n) && !guard_waits(w, n)) push(Kind::guard_stops, n);
       }
     }
     list_controller(w, domain, [this](Kind kind, NodeId n, unsigned slot, unsigned detail) {

@@ -86,6 +86,7 @@ jobs::Host host_of(const W& w, NodeId n) {
     jobs::LocalGuest& local = host.guests.emplace_back(local_guest(guest.service));
     local.history = guest.history;
     local.history.is_sending = cell.running == pacemaker::Op::migrate_to;
+    local.history.is_stopping = cell.running == pacemaker::Op::stop;
     local.has_storage_trouble = w.domains[d].places[index(n)].hindrance != Reason::none;
     local.has_failed_here = cell.start_failed || cell.fail_count != 0;
     local.is_banned_here = is_banned_by_failures(cell, w.pacemaker.resources[d].config);

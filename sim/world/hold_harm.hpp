@@ -45,12 +45,7 @@ template <PacemakerWorld W>
 void note_storage_stop(const W& w, NodeId n, Deeds& deeds) {
   for (unsigned d = 0; d < w.domain_count; ++d) {
     if (!w.pacemaker.resources[d].config.needs_storage || !is_healthy_on(w.domains[d], n)) continue;
-    const GuestOnNode& here = w.controls[d].nodes[index(n)];
-    const bool is_listed = w.pacemaker.cells[d][index(n)].role == pacemaker::Role::started;
-    const bool is_being_stopped =
-        !is_listed && here.job.arrival != Arrival::by_job && here.stop.has_begun;
-    note_harm_unless(is_being_stopped ? HoldExcuse::new_dc : excuse_for_leaving(w, d, n), deeds, d,
-                     {Violation::dependency_stopped, n});
+    note_harm_unless(excuse_for_leaving(w, d, n), deeds, d, {Violation::dependency_stopped, n});
   }
 }
 

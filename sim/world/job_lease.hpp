@@ -40,7 +40,7 @@ bool works_on_job(const W& w, unsigned domain, NodeId n) {
 // A job has brought the guest there, and no action of Pacemaker has found it yet.
 template <PacemakerWorld W>
 bool is_ahead_on(const W& w, unsigned domain, NodeId n) {
-  return w.controls[domain].nodes[index(n)].job.arrival != Arrival::none;
+  return w.controls[domain].nodes[index(n)].job.is_ahead;
 }
 
 template <PacemakerWorld W>
@@ -70,16 +70,20 @@ jobs::ActionView action_view(const W& w, unsigned domain, NodeId n, pacemaker::O
 }
 
 template <PacemakerWorld W>
+bool has_expired_reservation(const W& w, NodeId n) {
+  return w.pacemaker.storage.reserved.without(w.pacemaker.storage.reservation_started).contains(n);
+}
+
+template <PacemakerWorld W>
 jobs::MonitorView monitor_view(const W& w, unsigned domain, NodeId n, Seen here) {
   const jobs::Job& job = w.controls[domain].job;
   const bool is_target = NodeId{job.target} == n;
-  const unsigned side = w.pacemaker.nodes[index(n)].side;
   return {.lease = lease_on(w, domain, n),
           .copy = copy_known_to(w, domain, n),
           .here = here,
           .job = is_target || NodeId{job.source} == n ? job.state : jobs::JobState::done,
           .is_target = is_target,
-          .is_quorate = side == pacemaker::no_side || may_act(w, side)};
+          .has_expired_reservation = has_expired_reservation(w, n)};
 }
 
 template <PacemakerWorld W>

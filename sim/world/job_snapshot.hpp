@@ -15,10 +15,11 @@ template <class State>
 void configure(State& p, const jobs::Snapshot& s, const jobs::Configuration& next) {
   write_amounts(p, next.edits);
   write_rules(p, next.edits);
-  p.storage.reserved = {};
+  p.storage.reserved = p.storage.guarded = {};
   for (const NodeId n : NodeSet::first(p.cluster.node_count)) {
     p.nodes[index(n)].standby = next.nodes[index(n)].is_in_standby;
     if (next.nodes[index(n)].is_reserved) p.storage.reserved = p.storage.reserved.with(n);
+    if (next.nodes[index(n)].is_guarded) p.storage.guarded = p.storage.guarded.with(n);
   }
   for (std::size_t d = 0; d + 1 < next.resources.size(); ++d) {
     const jobs::ResourceSettings& settings = next.resources[d];
@@ -56,8 +57,9 @@ class JobSnapshot : public jobs::Snapshot {
     resources.reserve(w.domain_count + 1U);
     configuration.resources.reserve(w.domain_count + 1U);
     for (const NodeId n : NodeSet::first(w.node_count)) {
-      configuration.nodes.push_back(
-          {w.jobs[index(n)].drain, p.nodes[index(n)].standby, p.storage.reserved.contains(n)});
+      configuration.nodes.push_back({w.jobs[index(n)].drain, p.nodes[index(n)].standby,
+                                     p.storage.reserved.contains(n),
+                                     p.storage.guarded.contains(n)});
       const bool is_online = pacemaker::is_online(p, n, side_);
       const auto has_failed_stop = [n](const auto& cells) {
         return cells[index(n)].failure == pacemaker::Failure::fence;

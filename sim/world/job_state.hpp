@@ -8,9 +8,6 @@
 
 namespace xvm::sim {
 
-// Who has copied the guest to the target of a job.
-enum class Arrival : std::uint8_t { none, by_job, by_pacemaker };
-
 // What a monitor went by that succeeded only under a lease.
 struct Vouching {
   jobs::Lease lease = jobs::Lease::none;  // none: the last monitor did not
@@ -26,10 +23,10 @@ struct JobOnNode {
   jobs::RequestId ended = 0;         // see jobs::EndedRequests
   jobs::ResourceSettings decided{};  // and not committed yet
   jobs::Lease lease = jobs::Lease::none;
-  NodeId target = NodeId::none;     // of the lease
-  bool settles = false;             // the job's method
-  Arrival arrival = Arrival::none;  // see is_ahead_on()
-  bool has_expired = false;         // unless the job's method runs
+  NodeId target = NodeId::none;  // of the lease
+  bool settles = false;          // the job's method
+  bool is_ahead = false;         // see is_ahead_on()
+  bool has_expired = false;      // unless the job's method runs
   bool may_abort_backup = false;
   jobs::TargetReport report = jobs::TargetReport::running;
   std::uint32_t reported_s = 0;  // 0: long ago

@@ -183,40 +183,22 @@ void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   commit(w, snapshot, plan_change(snapshot, change).next, console, s);
 }
 
-// Its stop has waited in vain for a controller.
-template <RgmWorld W>
-void expire_reservation(W&, NodeId, Scratch&) {
-  std::abort();  // it has none
-}
-template <PacemakerWorld W>
-void expire_reservation(W& w, NodeId n, Scratch& s) {
-  pacemaker::Storage& storage = w.pacemaker.storage;
-  storage.reservation_started = storage.reservation_started.without(n);
-  storage.reservation_stopping = storage.reservation_stopping.without(n);
-  s.deeds.touch_all();
-  tell(w, pacemaker::Reconfigured{}, s);
-}
-
 // After every choice.
 template <RgmWorld W>
 void follow_jobs(W&, Scratch&) {}
 template <PacemakerWorld W>
 void follow_jobs(W& w, Scratch& s) {
   if (!w.has_service) return;
-  if (has_jobs(w)) s.deeds.touch(0);
+  if (has_jobs(w) || !w.pacemaker.storage.guard_stopping.empty()) s.deeds.touch(0);
   for (std::uint8_t d = 0; d < w.domain_count; ++d) {
     if ((s.deeds.touched >> d & 1U) == 0) continue;
     for (const NodeId n : NodeSet::first(w.node_count)) {
       const At<W> at{w, d, n, 0};
       const jobs::Job& job = w.controls[d].job;
-      Arrival& arrival = w.controls[d].nodes[index(n)].job.arrival;
-      if (!fakes::active(at.place().cell) ||
-          w.pacemaker.cells[d][index(n)].role == pacemaker::Role::started) {
-        arrival = Arrival::none;
-      } else if (arrival == Arrival::none && job.may_have_arrived() && NodeId{job.target} == n) {
-        const bool is_sent = at.d().places[job.source].runs[0].method == pacemaker::Op::migrate_to;
-        arrival = is_sent ? Arrival::by_pacemaker : Arrival::by_job;
-      }
+      bool& is_ahead = w.controls[d].nodes[index(n)].job.is_ahead;
+      is_ahead = fakes::active(at.place().cell) &&
+                 w.pacemaker.cells[d][index(n)].role != pacemaker::Role::started &&
+                 (is_ahead || (job.may_have_arrived() && NodeId{job.target} == n));
       const pacemaker::Op op = at.place().queue.method;
       if (op != pacemaker::Op::none && !action_waits(action_view(w, d, n, op))) refuse_lock(at, s);
     }

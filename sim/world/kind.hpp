@@ -138,6 +138,7 @@ enum class Kind : std::uint8_t {
   host_look,            // of the units that stop with their host (sim/world/host_shutdown.hpp)
   room_look,            // of a migrate_to, at its target (sim/world/departure.hpp)
   reservation_expires,  // node; listed with the first domain
+  guard_stops,          // the same (sim/world/storage_guard.hpp)
   restart_demanded,     // fault: node; detail: Demand (sim/world/restart_demand.hpp)
   reconfigure,          // fault: detail: Reconfiguration
 };

@@ -3,6 +3,7 @@ xvm_room(agent_controller
   SOURCES
     capacity_view.cpp
     cib_snapshot.cpp
+    guard_resource.cpp
     guest_calls.cpp
     guest_supervisor.cpp
     job_constraints.cpp

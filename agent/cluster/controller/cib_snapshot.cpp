@@ -1,5 +1,6 @@
 #include "agent/cluster/controller/cib_snapshot.hpp"
 
+#include "agent/cluster/controller/guard_resource.hpp"
 #include "agent/cluster/controller/job_constraints.hpp"
 #include "agent/cluster/controller/reservation_resource.hpp"
 #include "agent/cluster/ocf/other_agents.hpp"
@@ -94,6 +95,9 @@ CibSnapshot::CibSnapshot(CrmClient crm, const std::string& text, const std::stri
     }
   }
   read_status();
+  const jobs::Nodes guarded = guarded_nodes(*this);
+  for (jobs::Node n = 0; n < node_count(); ++n)
+    configuration.nodes[n].is_guarded = jobs::has(guarded, n);
   plan = plan_of(schedule_);
   forecast = [this](const jobs::Configuration& next) { return plan_of(schedule_of(next)); };
   try_forecast = [this](const jobs::Configuration& next) { return try_plan(next); };
@@ -417,6 +421,7 @@ void CibSnapshot::write(pugi::xml_node copy, const jobs::Configuration& next) co
       (void)pacemaker::set_standby(copy, name, next.nodes[n].is_in_standby);
     write_reservation(copy, *this, next, static_cast<jobs::Node>(n));
   }
+  write_guard(copy, *this, next);
   pacemaker::write_edits(copy.child("configuration"), next.edits);
   write_job_constraints(copy, *this, next);
 }

@@ -244,5 +244,39 @@ TEST_F(JobsInCib, ReserveTheTargetSoThatItsStorageStopsOnlyAfterTheJob) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("xvm-job-target")));
 }
 
+TEST_F(JobsInCib, GuardTheStorageOfEachNodeThatAsksUntilNoGuestNeedsIt) {
+  const auto add_storage = [&](const char* id) {
+    cluster.add(fmt::format(R"(<clone id="{0}"><primitive id="{0}-fs" class="ocf" )"
+                            R"(provider="pacemaker" type="Dummy"/></clone>)",
+                            id),
+                fmt::format(R"(<rsc_order id="o-{0}" first="{0}" then="web-rs"/>)", id));
+    cluster.run("./happen -S");
+  };
+  add_storage("one");
+  host.self = 1;
+  look();
+  add_storage("two");
+  look();
+  cluster.run("./happen -S");
+  EXPECT_EQ(read().resources.size(), 3U);
+  EXPECT_FALSE(next.nodes[0].is_guarded);
+  const auto graph_of_standby = [&](const char* node) {
+    return cluster.run(fmt::format(
+        "./crm_attribute -N {0} -n standby -v on && ./crm_simulate -x cib -R -D graph >/dev/null "
+        "&& cat graph && ./crm_attribute -N {0} -n standby -D",
+        node));
+  };
+  EXPECT_THAT(graph_of_standby("n1"), Not(HasSubstr("ha-xvm.guard")));
+  for (const char* storage : {"one", "two"}) {
+    EXPECT_THAT(
+        graph_of_standby("n2"),
+        HasSubstr(fmt::format(R"("ha-xvm.guard-clone_stopped_0" -> "{}_stop_0")", storage)));
+  }
+  cluster.run(R"(sed -i -E 's/<rsc_order id="o-[a-z]*"[^>]*>//g' cib)");
+  host.self = 0;
+  look();
+  EXPECT_THAT(cluster.configuration(), Not(HasSubstr("ha-xvm.guard")));
+}
+
 }  // namespace
 }  // namespace xvm::agent

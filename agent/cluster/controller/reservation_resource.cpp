@@ -61,10 +61,10 @@ bool is_reserved(pugi::xml_node configuration, const std::string& node) {
 jobs::Reservation planned_reservation(const Schedule& schedule, const std::string& node) {
   using enum jobs::Reservation;
   const std::string id = reservation_id(node);
-  for (const ScheduledAction& a : schedule.reservation_actions) {
+  for (const ScheduledAction& a : schedule.internal_actions) {
     if (a.subject == id && !a.is_blocked) return a.from.empty() ? starting : to_stop;
   }
-  for (const CrmResource& seen : schedule.status.reservations) {
+  for (const CrmResource& seen : schedule.status.internal) {
     if (seen.id == id && seen.is_on(node)) return active;
   }
   return none;

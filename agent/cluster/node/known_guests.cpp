@@ -38,7 +38,9 @@ std::vector<KnownGuest> remembered_guests(const std::string& state_folder, State
       return kept.decision.method == Method::start && kept.decision.node == guest.node;
     });
     if (start != decisions.end()) guest.start_reason = start->decision.reason;
-    guest.history.is_sending = running_method(folder).starts_with(to_text(Method::hand_over));
+    const std::string running = running_method(folder);
+    guest.history.is_sending = running.starts_with(to_text(Method::hand_over));
+    guest.history.is_stopping = running.starts_with(to_text(Method::stop));
     guest.history.has_utilization_note = pacemaker::noted_utilization(folder).has_value();
     guests.push_back(std::move(guest));
   }

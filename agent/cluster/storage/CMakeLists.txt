@@ -2,6 +2,7 @@
 xvm_room(agent_cluster_storage
   SOURCES
     cluster_storage.cpp
+    guard_stop.cpp
     guests_on_storage.cpp
     managed_guests.cpp
     symbolic_links.cpp

@@ -84,14 +84,10 @@ GuestListing all_guests(const std::string& uri, Hypervisor& there) {
 NodeGuests with_resources(std::vector<RunningGuest> running, const std::string& node,
                           const Schedule& cluster) {
   std::erase_if(running, [](const RunningGuest& guest) { return guest.name == "Domain-0"; });
-  std::vector<ManagedGuest> managed = guests_in_cib(cluster.cib);
+  const std::vector<ManagedGuest> managed = guests_among(running, cluster.cib);
   const auto resource_of = [&](const RunningGuest& guest) {
-    return std::ranges::find_if(managed, [&](const ManagedGuest& one) {
-      return guest.uuid == one.key.uuid || guest.name == one.key.name;
-    });
+    return std::ranges::find_if(managed, [&](const ManagedGuest& one) { return one.is(guest); });
   };
-  if (std::ranges::any_of(running, [&](const auto& g) { return resource_of(g) == managed.end(); }))
-    managed = identified_guests(cluster.cib);
   const auto is_here = [&](const ManagedGuest& one) {
     const CrmResource* seen = cluster.status.resource(one.resource);
     return seen != nullptr && seen->is_on(node);

@@ -67,6 +67,15 @@ std::vector<ManagedGuest> identified_guests(std::string_view cib) {
   return guests;
 }
 
+std::vector<ManagedGuest> guests_among(const std::vector<RunningGuest>& running,
+                                       std::string_view cib) {
+  std::vector<ManagedGuest> managed = guests_in_cib(cib);
+  const auto has_resource = [&](const RunningGuest& guest) {
+    return std::ranges::any_of(managed, [&](const ManagedGuest& one) { return one.is(guest); });
+  };
+  return std::ranges::all_of(running, has_resource) ? managed : identified_guests(cib);
+}
+
 std::string resource_called(const std::string& word, const std::vector<ManagedGuest>& guests) {
   if (std::ranges::count(guests, word, &ManagedGuest::resource) > 0) return word;
   for (const ManagedGuest& guest : guests) {

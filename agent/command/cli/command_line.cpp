@@ -14,6 +14,7 @@
 #include "agent/command/cli/commands/examine.hpp"
 #include "agent/command/cli/commands/explain.hpp"
 #include "agent/command/cli/commands/forget.hpp"
+#include "agent/command/cli/commands/guard.hpp"
 #include "agent/command/cli/commands/help.hpp"
 #include "agent/command/cli/commands/history.hpp"
 #include "agent/command/cli/commands/jobs.hpp"
@@ -59,7 +60,7 @@ std::vector<Subcommand> add_all_commands(CLI::App& app, ServiceMain service) {
                          add_leave_command,      add_watch_command,    add_prepare_boot_command,
                          add_history_command,    add_examine_command,  add_rule_command,
                          add_set_command,        add_capacity_command, add_report_command,
-                         add_jobs_command}) {
+                         add_jobs_command,       add_guard_command}) {
     all.push_back(add(app));
   }
   all.push_back(add_attend_command(app, service));

@@ -152,7 +152,8 @@ Options options_for(const AgentCall& call, const Settings& s, Method method,
       view.is_target = mark->target == self;
       view.job = view.is_target || mark->source == self ? mark->job.state : jobs::JobState::done;
       if (view.is_probe && view.is_target)
-        view.is_quorate = !CrmClient{}.within(time.bound_ms(4'000)).lacks_quorum();
+        view.has_expired_reservation =
+            has_expired_reservation(CrmClient{}.within(time.bound_ms(4'000)), self);
     };
   }
   o.may_refuse = method == Method::stop && call.by_cluster &&

@@ -67,6 +67,8 @@ xvm_pacemaker_script_test(typical_room 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(left_behind 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(slow_leave 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(lost_source 900 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(storage_guard 900 ci/tests/pacemaker/typical_steps.sh
+  ci/tests/pacemaker/lost_source_test.sh)
 xvm_pacemaker_script_test(lost_quorum 900 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(placement 2400 ci/tests/pacemaker/typical_steps.sh ci/tests/manual.sh
   docs/manual/pacemaker.md)

@@ -9,6 +9,7 @@ LAB=${XVM_TEST_LAB:-lost-source-$$}
 # shellcheck source=ci/tests/pacemaker/typical_steps.sh
 . ci/tests/pacemaker/typical_steps.sh
 
+is_guarded() { on n1 crm_resource --resource ha-xvm.guard-clone --locate | grep -w "$1"; }
 guest_arrives_unreported() {
   remember
   # app must not be restarted with db, which fails over. Ordered before db, its stop on the target
@@ -17,6 +18,8 @@ guest_arrives_unreported() {
   on n1 xvm rule add after db app
   on n1 crm_resource --resource fencing --set-parameter pcmk_delay_base --parameter-value 10s
   on n1 timeout 240 crm_resource --wait
+  within 60 is_guarded n2
+  [[ -z ${FREEZES_SERVICE:-} ]] || on n2 systemctl kill --kill-who=main --signal=STOP ha-xvm
   # shellcheck disable=SC2016 # for the node's shell
   on n1 timeout 60 sh -c '
     crm_resource --resource app --move --node n2

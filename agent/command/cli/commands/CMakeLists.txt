@@ -14,6 +14,7 @@ xvm_room(agent_cli_commands
     examine.cpp
     explain.cpp
     forget.cpp
+    guard.cpp
     help.cpp
     history.cpp
     jobs.cpp

@@ -83,7 +83,7 @@ Candidates operands_of(const std::string& command, std::size_t given) {
   if (command == "rule") return given == 1 ? rule_kinds() : all_resources();
   if (command == "protect") return local_domains();
   if (is_among(command, {"certificates", "template", "take-over", "plan", "attend", "leave",
-                         "watch", "prepare-boot", "report"}))
+                         "watch", "prepare-boot", "guard", "report"}))
     return {};
   const bool takes_many =
       is_among(command, {"status", "check", "release", "shutdown", "start", "stop"});

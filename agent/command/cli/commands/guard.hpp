@@ -1,0 +1,10 @@
+// `xvm guard`.
+#pragma once
+
+#include "agent/command/cli/subcommand.hpp"
+
+namespace xvm::agent {
+
+Subcommand add_guard_command(CLI::App& app);
+
+}  // namespace xvm::agent
