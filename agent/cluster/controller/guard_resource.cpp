@@ -33,6 +33,8 @@ constexpr const char* guard_clone = R"(
   </primitive>
 </clone>)";
 
+std::string clone_id() { return fmt::format("{}-clone", guard_id); }
+
 // A clone, and its action that waits for the guard's stop.
 using GuardOrders = std::set<std::pair<std::string, std::string>>;
 
@@ -64,24 +66,59 @@ jobs::Nodes listed_nodes(const CibSnapshot& s) {
   return nodes;
 }
 
-void append_location(pugi::xml_node constraints, const CibSnapshot& s, jobs::Nodes nodes) {
-  using pacemaker::with_attributes;
-  const std::string id = fmt::format("{}.nodes", guard_id);
-  const pugi::xml_node location = with_attributes(constraints.append_child("rsc_location"),
-                                                  {{"id", id},
-                                                   {"rsc", fmt::format("{}-clone", guard_id)},
-                                                   {"resource-discovery", "exclusive"}});
-  pugi::xml_node rule =
-      with_attributes(pugi::xml_node(location).append_child("rule"),
-                      {{"id", id + ".rule"}, {"score", "0"}, {"boolean-op", "or"}});
-  for (jobs::Node n = 0; n < s.node_count(); ++n) {
-    if (!jobs::has(nodes, n)) continue;
-    with_attributes(rule.append_child("expression"), {{"id", fmt::format("{}.{}", id, n + 1)},
-                                                      {"attribute", "#uname"},
-                                                      {"operation", "eq"},
-                                                      {"value", s.name_of(n)}});
+// What exists keeps its place: Pacemaker may reject crm_diff's patch for elements that have moved.
+class GuardConstraints {
+ public:
+  explicit GuardConstraints(pugi::xml_node cib) : cib_(cib) {}
+
+  void add_nodes(const CibSnapshot& s, jobs::Nodes nodes) {
+    const pugi::xml_node location = element(
+        all(), "rsc_location", "nodes", {{"rsc", clone_id()}, {"resource-discovery", "exclusive"}});
+    const pugi::xml_node rule =
+        element(location, "rule", "rule", {{"score", "0"}, {"boolean-op", "or"}});
+    for (jobs::Node n = 0; n < s.node_count(); ++n) {
+      if (!jobs::has(nodes, n)) continue;
+      element(rule, "expression", fmt::format("node-{}", n + 1),
+              {{"attribute", "#uname"}, {"operation", "eq"}, {"value", s.name_of(n)}});
+    }
   }
-}
+
+  void add_orders(const GuardOrders& orders) {
+    for (const auto& [then, action] : orders) {
+      element(all(), "rsc_order", fmt::format("{}-{}", action, then),
+              {{"first", clone_id()},
+               {"first-action", "stop"},
+               {"then", then},
+               {"then-action", action},
+               {"kind", "Optional"},
+               {"symmetrical", "false"}});
+    }
+  }
+
+  void remove_others() {
+    for (const pugi::xpath_node& constraint : guard_constraints(cib_)) {
+      for (const pugi::xpath_node& one : constraint.node().select_nodes("rule/expression")) {
+        if (!kept_.contains(one.node())) one.parent().remove_child(one.node());
+      }
+      if (!kept_.contains(constraint.node())) all().remove_child(constraint.node());
+    }
+  }
+
+ private:
+  pugi::xml_node all() const { return cib_.child("configuration").child("constraints"); }
+
+  pugi::xml_node element(pugi::xml_node parent, const char* kind, const std::string& name,
+                         pacemaker::Attributes attributes) {
+    const std::string id = fmt::format("{}.{}", guard_id, name);
+    pugi::xml_node found = parent.find_child_by_attribute("id", id.c_str());
+    if (!found) found = pacemaker::with_attributes(parent.append_child(kind), {{"id", id}});
+    kept_.insert(found);
+    return pacemaker::with_attributes(found, attributes);
+  }
+
+  pugi::xml_node cib_;
+  std::set<pugi::xml_node> kept_;
+};
 
 }  // namespace
 
@@ -107,28 +144,18 @@ void write_guard(pugi::xml_node cib, const CibSnapshot& s, const jobs::Configura
   }
   if ((added | removed) == 0) return;
   const jobs::Nodes nodes = (listed_nodes(s) | added) & ~removed;
+  GuardConstraints constraints(cib);
   pugi::xml_node resources = cib.child("configuration").child("resources");
-  pugi::xml_node constraints = cib.child("configuration").child("constraints");
-  for (const pugi::xpath_node& found : guard_constraints(cib))
-    constraints.remove_child(found.node());
-  const std::string clone = fmt::format("{}-clone", guard_id);
-  const pugi::xml_node present = resources.find_child_by_attribute("id", clone.c_str());
-  if (nodes == 0) return void(resources.remove_child(present));
-  if (!present) {
-    const std::string xml = fmt::format(guard_clone, guard_id);
+  const pugi::xml_node clone = resources.find_child_by_attribute("id", clone_id().c_str());
+  if (nodes == 0) {
+    resources.remove_child(clone);
+  } else {
+    const std::string xml = clone ? "" : fmt::format(guard_clone, guard_id);
     (void)resources.append_buffer(xml.data(), xml.size());
+    constraints.add_nodes(s, nodes);
+    constraints.add_orders(wanted_orders(s));
   }
-  append_location(constraints, s, nodes);
-  for (const auto& [then, action] : wanted_orders(s)) {
-    pacemaker::with_attributes(constraints.append_child("rsc_order"),
-                               {{"id", fmt::format("{}.{}-{}", guard_id, action, then)},
-                                {"first", clone},
-                                {"first-action", "stop"},
-                                {"then", then},
-                                {"then-action", action},
-                                {"kind", "Optional"},
-                                {"symmetrical", "false"}});
-  }
+  constraints.remove_others();
 }
 
 }  // namespace xvm::agent
