@@ -33,6 +33,13 @@ bool is_sound_copy(const StartView& v, NodeId n) {
   return v.survey.at(n) == Seen::executing && v.claim.state != ClaimState::condemned;
 }
 
+// The claim may be a stale reading from before the guest came back to that node. Only a link shows
+// that it is the newest, so a copy that executes is condemned again first.
+StartVerdict end_condemned_copy(const StartView& v, NodeId n) {
+  const bool is_in_doubt = v.survey.at(n) == Seen::executing && !v.has_linked;
+  return {is_in_doubt ? StartMove::condemn : StartMove::bring_down, Reason::none, n};
+}
+
 // R3: a copy on a member where the engine says the resource is offline is pulled here. It is
 // condemned before it is touched, so that a start that dies half-way leaves it named.
 Verdict fetch_copy(const StartView& v, NodeSet active) {
@@ -41,9 +48,8 @@ Verdict fetch_copy(const StartView& v, NodeSet active) {
     if (!v.facts.readable || v.facts.online.contains(n)) return refuse(Reason::online_elsewhere, n);
   }
   for (NodeId n : active) {
-    if (v.claim.state == ClaimState::condemned && v.claim.owner == n) {
-      return StartVerdict{StartMove::bring_down, Reason::none, n};
-    }
+    if (v.claim.state == ClaimState::condemned && v.claim.owner == n)
+      return end_condemned_copy(v, n);
   }
   // Of several copies the claimed one goes first: a claim that condemns another one names it no
   // longer, and a start that dies half-way would leave it to be booted past (R3).
@@ -174,7 +180,7 @@ StartVerdict judge_start(const StartView& v) {
       if (!is_left) return refuse(Reason::overlap, n);
     }
     const bool stale = v.claim.state == ClaimState::condemned && v.claim.owner == self;
-    return {stale ? StartMove::bring_down : StartMove::take, Reason::none, self};
+    return stale ? end_condemned_copy(v, self) : StartVerdict{StartMove::take, Reason::none, self};
   }
   // R8: memory that somebody saved may be the guest's newest, unless the claim went on since.
   for (NodeId n : v.survey.saved& members_of(v.setting, v.facts).with(self)) {

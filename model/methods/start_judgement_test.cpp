@@ -148,7 +148,9 @@ Situation situation_of(const StartView& v) {
              s.silent != NodeId::none,
              copies,
              s.denied != NodeId::none,
-             condemned_copy,
+             !condemned_copy                                 ? 0u
+             : v.survey.at(v.claim.owner) == Seen::executing ? 2u
+                                                             : 1u,
              movable && may_move,
              s.leftover != NodeId::none,
              s.debt,
@@ -166,7 +168,7 @@ Table start_table() {
        yes_no("silent"),
        {"copies", {"0", "1", "2"}},
        yes_no("denied"),
-       yes_no("doomed"),
+       {"doomed", {"no", "yes", "runs"}},
        yes_no("movable"),
        yes_no("left"),
        yes_no("debt"),
@@ -189,6 +191,7 @@ Table start_table() {
 
     ; Executing here, and the claim does not give it to us.
     *         executing *            no     !0     *      *      *       *    *    *     *     *      -> refuse overlap COPY                ; R4: no start may choose between two copies
+    *         executing doomed-self  no     0      *      *      *       *    *    *     *     no     -> condemn none self                  ; R4: the reading may be stale
     *         executing doomed-self  no     0      *      *      *       *    *    *     *     *      -> bring-down none self               ; R6: old memory over a newer disk
     *         executing *            no     0      *      *      *       *    *    *     *     *      -> take none self                     ; section 4: a manually started guest; R9: adopted
 
@@ -197,7 +200,8 @@ Table start_table() {
 
     ; A copy on another member.
     *         *         *            no     !0     yes    *      *       *    *    *     *     *      -> refuse online-elsewhere DENIED     ; R3: "online or pending there: refuse"; R2: or unreadable
-    *         *         *            no     !0     no     yes    *       *    *    *     *     *      -> bring-down none DOOMED             ; R3: "else phased shutdown"
+    *         *         *            no     !0     no     runs   *       *    *    *     *     no     -> condemn none DOOMED                ; R4: the reading may be stale
+    *         *         *            no     !0     no     !no    *       *    *    *     *     *      -> bring-down none DOOMED             ; R3: "else phased shutdown"
     *         *         !DOOMED      no     1      no     no     yes     *    *    *     *     *      -> pull none COPY                     ; R3: "hand-over when the failover type allows"
     *         *         *            no     !0     no     no     *       *    *    *     *     *      -> condemn none NEXT                  ; R3: the claim is linked before other nodes are touched
 
@@ -269,7 +273,9 @@ TEST(JudgeStart, FollowsItsTableWhenActiveCopiesAreTransient) {
   start.saved = three;
   StartPolicy take_over;
   take_over.method = Method::take_over;
-  expect_the_written_verdict({start, take_over}, true);
+  StartPolicy unlinked;
+  unlinked.linked = false;
+  expect_the_written_verdict({start, take_over, unlinked}, true);
 }
 
 TEST(JudgeStart, CountsEveryNodeAsAMemberWhenTheFactsAreUnreadable) {
