@@ -98,6 +98,13 @@ bool is_settled(GuestLook& g) {
          (progress.checked_in == g.circumstances() && !is_retry_requested(g));
 }
 
+// A hold would leave out what seems stopped until its probe has ended.
+bool awaits_probe(const GuestLook& g) {
+  return std::ranges::any_of(g.s.dependencies, [&](const node::Dependency& d) {
+    return d.needed == g.r && (g.state.is_unprobed || g.s.resources[d.dependent].is_unprobed);
+  });
+}
+
 }  // namespace
 
 bool needs_stand_in(const Snapshot& s) {
@@ -165,7 +172,7 @@ bool begin_requested_review(GuestLook& g) {
         begin_review(g, ReviewStage::holding, HoldPurpose::cancel);
         break;
       }
-      if (g.look.calls >= most_calls) return true;
+      if (g.look.calls >= most_calls || awaits_probe(g)) return true;
       begin_review(g, g.s.has_followers(g.r) ? ReviewStage::holding_to_probe : ReviewStage::probing,
                    HoldPurpose::check);
       break;

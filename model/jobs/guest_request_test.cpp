@@ -109,6 +109,17 @@ TEST_F(StoredRequest, IsTakenOverFromAServiceThatIgnoresIt) {
   EXPECT_THAT(times_of(Call::refresh, 15), ElementsAre(10));
 }
 
+TEST_F(StoredRequest, ProbesNoGuestWithoutAHoldWhileItsFollowerOnlySeemsStopped) {
+  s.resources.push_back({.kind = ResourceKind::primitive, .is_unprobed = true});
+  s.configuration.resources.emplace_back();
+  s.plan.emplace_back();
+  s.dependencies.push_back({1, 0, node::Tie::order});
+  ask(RequestGoal::probe);
+  EXPECT_THAT(run(5), IsEmpty());
+  s.resources.back() = {.kind = ResourceKind::primitive, .nodes = 1};
+  EXPECT_THAT(run(0), ElementsAre(Call::hold));
+}
+
 TEST_F(StoredRequest, IsServedByACommandOnlyIfNoNodeHasAService) {
   host.self = no_node;
   ask(RequestGoal::probe);

@@ -91,10 +91,12 @@ Plan Snapshot::mark_stalled(Plan effects) const {
 }
 
 bool Snapshot::has_followers(Resource r) const {
-  return resources[r].nodes != 0 &&
-         std::ranges::any_of(dependencies, [&](const node::Dependency& d) {
-           return d.needed == r && d.tie != node::Tie::optional_order &&
-                  resources[d.dependent].nodes != 0;
+  // What is being probed only seems stopped.
+  const auto may_run = [this](Resource one) {
+    return resources[one].nodes != 0 || resources[one].is_unprobed;
+  };
+  return may_run(r) && std::ranges::any_of(dependencies, [&](const node::Dependency& d) {
+           return d.needed == r && d.tie != node::Tie::optional_order && may_run(d.dependent);
          });
 }
 
