@@ -190,7 +190,7 @@ Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
     }
   }
   queue_reconnections(s, host, next, may_change);
-  if (may_change) update_health_bans(s, host, next);
+  if (may_change) update_health_bans(s, host, decision, next);
   set_job_timers(s, host, decision);
   number_requests(s, next);
   return next;

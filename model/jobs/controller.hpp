@@ -71,6 +71,8 @@ struct NodeMemory {
   std::int64_t capacity_s = 0;     // when it may be updated next
   RequestId capacity_version = 0;  // with the next one: for what it was last found current
   std::uint64_t capacity_reports = 0;
+  RequestId bans_version = 0;  // while this node is sick: the configuration, and when it has rested
+  std::int64_t bans_s = 0;
   friend constexpr bool operator==(const NodeMemory&, const NodeMemory&) = default;
 };
 

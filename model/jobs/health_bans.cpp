@@ -5,16 +5,21 @@
 namespace xvm::jobs {
 namespace {
 
+// pcs disables a guest, removes its constraints and then deletes it, which fails if a ban is back.
+// So a disabled guest is banned only when the configuration has not changed for so long.
+constexpr std::int64_t deletion_s = 10;
+
 class HealthBans {
  public:
   HealthBans(const Snapshot& s, Node sick, Configuration& next) : s_(s), sick_(sick), next_(next) {}
 
-  void update() {
+  void update(bool bans_disabled) {
     // The trials are costly, and say little in the middle of a transition.
     const bool tries = is_quiet(s_) && next_ == s_.configuration;
     for (Resource r = 0; r < count(); ++r) {
       ResourceSettings& guest = next_.resources[r];
-      if (tries) guest.health_bans |= only(sick_);
+      if (tries && (bans_disabled || guest.role != TargetRole::stopped))
+        guest.health_bans |= only(sick_);
       if (!has(guest.effective_health_bans(), sick_) || !has_better_node(r)) lift(next_, r);
     }
     lift_harmful([](Configuration&) {});
@@ -86,7 +91,7 @@ class HealthBans {
 
 }  // namespace
 
-void update_health_bans(const Snapshot& s, const Host& host, Configuration& next) {
+void update_health_bans(const Snapshot& s, Host& host, Decision& decision, Configuration& next) {
   Nodes kept = 0;
   for (std::size_t i = 0; i < s.nodes.size(); ++i) {
     const auto n = static_cast<Node>(i);
@@ -96,7 +101,12 @@ void update_health_bans(const Snapshot& s, const Host& host, Configuration& next
     if (s.faults_on(r, host.self) != 0) kept |= only(host.self);
   }
   for (ResourceSettings& guest : next.resources) guest.health_bans &= kept;
-  if (has(kept, host.self)) HealthBans(s, host.self, next).update();
+  if (!has(kept, host.self)) return;
+  NodeMemory& memory = host.memory;
+  if (std::exchange(memory.bans_version, s.version) != s.version)
+    memory.bans_s = host.now_s + deletion_s;
+  if (host.now_s < memory.bans_s) decision.wake_at(memory.bans_s);
+  HealthBans(s, host.self, next).update(host.now_s >= memory.bans_s);
 }
 
 }  // namespace xvm::jobs

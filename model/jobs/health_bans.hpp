@@ -8,6 +8,6 @@
 namespace xvm::jobs {
 
 // Sets those of this node, and lifts those of a node whose service is gone.
-void update_health_bans(const Snapshot& s, const Host& host, Configuration& next);
+void update_health_bans(const Snapshot& s, Host& host, Decision& decision, Configuration& next);
 
 }  // namespace xvm::jobs

@@ -312,5 +312,19 @@ TEST_F(Supervision, AMigrationByHandDoesNotCountAgainstTheNode) {
   EXPECT_THAT(times_of(Call::clear_fail_count, 20), ElementsAre(10));
 }
 
+using SickNode = SupervisedGuest;
+
+TEST_F(SickNode, LeavesTimeToDeleteADisabledGuestBeforeItBansIt) {
+  s.version = 7;
+  guest() = {.faults = {1, 0, 0}};
+  forecast = {.starts_on = only(1)};
+  const auto bans = [](const Decision& d) { return d.next.resources.front().health_bans != 0; };
+  settings().role = TargetRole::stopped;
+  EXPECT_THAT(times_when(bans, 10), testing::ElementsAre(10));
+  ++s.version;
+  settings().role = TargetRole::started;
+  EXPECT_TRUE(bans(look()));
+}
+
 }  // namespace
 }  // namespace xvm::jobs
