@@ -274,6 +274,10 @@ TEST_F(JobsInCib, GuardTheStorageOfEachNodeThatAsksUntilNoGuestNeedsIt) {
   }
   cluster.run(R"(sed -i -E 's/<rsc_order id="o-[a-z]*"[^>]*>//g' cib)");
   host.self = 0;
+  next = decide(read(), host).next;
+  ASSERT_EQ(change_cib(cluster.programs().crm, [&] { return snapshot->change_to(next); }), "");
+  EXPECT_THAT(cluster.configuration(), HasSubstr("ha-xvm.guard")) << "until it has stopped";
+  cluster.run("./happen -S");
   look();
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("ha-xvm.guard")));
 }

@@ -71,11 +71,11 @@ class GuardConstraints {
  public:
   explicit GuardConstraints(pugi::xml_node cib) : cib_(cib) {}
 
-  void add_nodes(const CibSnapshot& s, jobs::Nodes nodes) {
+  void add_nodes(const CibSnapshot& s, jobs::Nodes nodes, const char* score) {
     const pugi::xml_node location = element(
         all(), "rsc_location", "nodes", {{"rsc", clone_id()}, {"resource-discovery", "exclusive"}});
     const pugi::xml_node rule =
-        element(location, "rule", "rule", {{"score", "0"}, {"boolean-op", "or"}});
+        element(location, "rule", "rule", {{"score", score}, {"boolean-op", "or"}});
     for (jobs::Node n = 0; n < s.node_count(); ++n) {
       if (!jobs::has(nodes, n)) continue;
       element(rule, "expression", fmt::format("node-{}", n + 1),
@@ -147,12 +147,18 @@ void write_guard(pugi::xml_node cib, const CibSnapshot& s, const jobs::Configura
   GuardConstraints constraints(cib);
   pugi::xml_node resources = cib.child("configuration").child("resources");
   const pugi::xml_node clone = resources.find_child_by_attribute("id", clone_id().c_str());
-  if (nodes == 0) {
+  const auto must_stop = [](const CrmResource& r) {
+    return r.id.starts_with(guard_id) && r.managed && !r.nodes.empty();
+  };
+  if (nodes == 0 && std::ranges::any_of(s.schedule().status.internal, must_stop)) {
+    // Pacemaker logs an error for a clone that is removed while it runs. The next look removes it.
+    constraints.add_nodes(s, listed_nodes(s), "-INFINITY");
+  } else if (nodes == 0) {
     resources.remove_child(clone);
   } else {
     const std::string xml = clone ? "" : fmt::format(guard_clone, guard_id);
     (void)resources.append_buffer(xml.data(), xml.size());
-    constraints.add_nodes(s, nodes);
+    constraints.add_nodes(s, nodes, "0");
     constraints.add_orders(wanted_orders(s));
   }
   constraints.remove_others();

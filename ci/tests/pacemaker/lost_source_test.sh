@@ -37,6 +37,7 @@ target_goes_into_standby() {
   within 240 fails is_mounted n2
   fails logged 'ending signal'
   has_same_boot app
+  [[ -z ${FREEZES_SERVICE:-} ]] || on n2 journalctl -t ha-xvm.guard | grep 'app: runs here'
 }
 check 'a guest arrives, and its source does not report that' guest_arrives_unreported
 check 'it moves on before the storage of the target is unmounted' target_goes_into_standby
