@@ -25,9 +25,12 @@ bool is_incoming(const Look& look, Resource r) {
   return state.is_migrating && state.is_managed && !state.is_failed && !local.memory.has_probed;
 }
 
-// Pacemaker would wait for that stop too, but a new DC knows nothing of it, and would let
-// Pacemaker exit before the guest is off.
-bool runs_stop(const LocalGuest& guest) { return guest.history.is_stopping; }
+// No earlier action has found the guest here. A new DC knows nothing of that stop either, and would
+// let Pacemaker exit before the guest is off.
+bool stops_unlisted(const LocalGuest& guest) {
+  const node::LocalHistory& h = guest.history;
+  return h.is_stopping && !h.was_seen && !h.was_started && !h.has_arrived;
+}
 
 }  // namespace
 
@@ -82,14 +85,14 @@ void judge_leave(Look& look) {
     const GuestMemory& memory = look.host.guests[r].memory;
     const bool may_be_here =
         is_set_by_us(state.hold) && !memory.is_absent && state.kind != ResourceKind::foreign_guest;
-    if (may_be_here || is_incoming(look, r) || runs_stop(look.host.guests[r]) ||
+    if (may_be_here || is_incoming(look, r) || stops_unlisted(look.host.guests[r]) ||
         memory.review.is_open() || has_refusal_to_clear(look.s, r) || !look.holds.is_known())
       delay = r;
   }
   if (!delay) delay = look.holds.dependency_left_behind();
   if (!delay || !look.host.leave) return;
   node::LeaveTimeout& timeout = *look.host.leave;
-  if (has_pending_action(look.s) || std::ranges::any_of(look.host.guests, runs_stop))
+  if (has_pending_action(look.s) || std::ranges::any_of(look.host.guests, stops_unlisted))
     timeout.note_pending_action(look.host.now_s);
   look.decision.wake_at(look.host.now_s + 1);
 }

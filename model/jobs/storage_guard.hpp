@@ -27,10 +27,10 @@ enum class GuardMove : std::uint8_t { pass, wait, probe };
 // A probe aborts the transition, and Pacemaker probes a guest before it stops what that needs.
 constexpr GuardMove guard_move(const GuardedGuest& g) {
   const bool is_alive = g.here == Seen::executing || is_paused_copy(g.here);
-  if (!is_alive || g.has_reservation) return GuardMove::pass;
+  if (g.has_reservation) return GuardMove::pass;
   // A new DC knows nothing of that action, and no probe overtakes it.
-  if (g.has_action) return GuardMove::wait;
-  if (g.is_listed) return GuardMove::pass;
+  if (g.has_action && (is_alive || g.here == Seen::unknown)) return GuardMove::wait;
+  if (!is_alive || g.is_listed) return GuardMove::pass;
   return g.here == Seen::incomplete ? GuardMove::wait : GuardMove::probe;
 }
 

@@ -48,6 +48,7 @@ TEST(GuardStop, HasAnUnlistedGuestProbedOnceNothingIsUnderWay) {
   EXPECT_EQ(guard_move({.here = Seen::paused}), GuardMove::probe);
   EXPECT_EQ(guard_move({.here = Seen::incomplete}), GuardMove::wait);
   EXPECT_EQ(guard_move({.here = Seen::executing, .has_action = true}), GuardMove::wait);
+  EXPECT_EQ(guard_move({.here = Seen::unknown, .has_action = true}), GuardMove::wait);
   EXPECT_EQ(guard_move({.here = Seen::executing, .is_listed = true}), GuardMove::pass);
   EXPECT_EQ(guard_move({.here = Seen::executing, .has_reservation = true}), GuardMove::pass);
 }

@@ -42,36 +42,39 @@ struct GuardFinding {
 std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& crm,
                                                              const std::string& self) {
   const auto hypervisor = make_hypervisor(default_uri(), false);
-  const auto list = [hypervisor] { return all_guests(default_uri(), *hypervisor).guests; };
-  const auto running = answer_within(libvirt_timeout, list).value_or(std::vector<RunningGuest>());
+  const auto list = [hypervisor] { return all_guests(default_uri(), *hypervisor); };
+  const auto listing = answer_within(libvirt_timeout, list);
+  const bool is_complete = listing && listing->is_complete;
+  const std::vector<RunningGuest> running = listing ? listing->guests : std::vector<RunningGuest>();
   std::vector<GuardFinding> findings;
-  if (running.empty()) return findings;
+  if (is_complete && running.empty()) return findings;
   const CommandRun read = crm.within(10'000).cib().query();
   pugi::xml_document document;
   if (!read.succeeded() || !pacemaker::load_cib(document, read.output)) return std::nullopt;
   const pugi::xml_node cib = document.child("cib");
   const auto marks = pacemaker::jobs_in(cib.child("configuration"));
   StateFolders folders = state_folders_of(configured_guests(cib.child("configuration")));
-  const std::vector<ManagedGuest> managed = guests_among(running, read.output);
-  for (const RunningGuest& domain : running) {
-    const auto guest = std::ranges::find_if(managed, [&](const auto& g) { return g.is(domain); });
-    if (guest == managed.end() || !guest->other_agent.empty()) continue;
-    const std::string& id = guest->resource;
+  for (const ManagedGuest& guest : guests_among(running, read.output)) {
+    const auto domain = std::ranges::find_if(running, [&](const auto& g) { return guest.is(g); });
+    const bool is_active = domain != running.end();
+    if (!guest.other_agent.empty() || (is_complete && !is_active)) continue;
+    const std::string& id = guest.resource;
     const LocalFolder folder(folders.emplace(id, default_state_folder).first->second, id);
     const auto mark = marks.find(id);
     jobs::GuardedGuest view{
-        .here = Seen::executing,
+        .here = is_active ? Seen::executing : Seen::unknown,
         .is_listed = !pacemaker::is_off_on(cib, id, self),
         .has_action = has_action(folder),
         .has_reservation = mark != marks.end() && mark->second.target == self &&
                            mark->second.job.state == jobs::JobState::migrating &&
                            !pacemaker::has_expired_reservation(crm, self)};
-    // Most guests pass whatever their state is.
-    if (guard_move(view) == GuardMove::pass) continue;
-    const auto observe = [hypervisor, key = DomainKey{.uuid = domain.uuid, .name = domain.name}] {
-      return classify(hypervisor->observe(key).seen);
-    };
-    view.here = answer_within(libvirt_timeout, observe).value_or(Seen::unknown);
+    // It may still be arriving.
+    if (guard_move(view) == GuardMove::probe) {
+      const auto observe = [hypervisor, key = DomainKey{domain->uuid, domain->name}] {
+        return classify(hypervisor->observe(key).seen);
+      };
+      view.here = answer_within(libvirt_timeout, observe).value_or(view.here);
+    }
     if (guard_move(view) != GuardMove::pass) findings.push_back({id, folder, guard_move(view)});
   }
   return findings;
