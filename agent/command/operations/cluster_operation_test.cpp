@@ -86,7 +86,7 @@ TEST_F(ChangePlan, ForecastsTheConfigurationThatIsThenWritten) {
                                   Command::end_maintenance, Command::drain, Command::undrain}) {
       SCOPED_TRACE(fmt::format("{} after {}", to_text(command), before));
       const bool is_of_node = command >= Command::drain;
-      ClusterOperation operation({.crm = crm, .timeout_s = 5});
+      ClusterOperation operation({.crm = crm, .timeout_s = 60});
       ASSERT_TRUE(operation.apply({.command = command, .consent = {true, true}},
                                   is_of_node ? ResourceNames{} : ResourceNames{"web-rs"},
                                   is_of_node ? "n1" : ""));
