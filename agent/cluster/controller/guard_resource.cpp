@@ -12,8 +12,8 @@
 namespace xvm::agent {
 namespace {
 
-// No default of the cluster may apply to it. With the lowest priority it is placed last, and
-// counts in no guest's placement.
+// No default of the cluster may apply to it. With a priority below the default, it is placed after
+// the guests, and does not count in their placement.
 constexpr const char* guard_clone = R"(
 <clone id="{0}-clone">
   <meta_attributes id="{0}.meta">

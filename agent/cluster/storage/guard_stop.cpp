@@ -34,13 +34,13 @@ bool has_action(const LocalFolder& folder) {
 
 struct GuardFinding {
   std::string resource;
+  std::string node;
   LocalFolder folder;
   GuardMove move;
 };
 
-// Only the guests that the guard cannot pass. Nothing: the CIB does not answer.
-std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& crm,
-                                                             const std::string& self) {
+// Only the guests that the guard cannot pass. Nothing: Pacemaker does not answer.
+std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& crm) {
   const auto hypervisor = make_hypervisor(default_uri(), false);
   const auto list = [hypervisor] { return all_guests(default_uri(), *hypervisor); };
   const auto listing = answer_within(libvirt_timeout, list);
@@ -48,6 +48,9 @@ std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& cr
   const std::vector<RunningGuest> running = listing ? listing->guests : std::vector<RunningGuest>();
   std::vector<GuardFinding> findings;
   if (is_complete && running.empty()) return findings;
+  // Without this node's name, no history is found, and every guest would count as listed.
+  const std::string self = pacemaker::own_name({}, 5'000);
+  if (self.empty()) return std::nullopt;
   const CommandRun read = crm.within(10'000).cib().query();
   pugi::xml_document document;
   if (!read.succeeded() || !pacemaker::load_cib(document, read.output)) return std::nullopt;
@@ -75,7 +78,8 @@ std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& cr
       };
       view.here = answer_within(libvirt_timeout, observe).value_or(view.here);
     }
-    if (guard_move(view) != GuardMove::pass) findings.push_back({id, folder, guard_move(view)});
+    if (guard_move(view) != GuardMove::pass)
+      findings.push_back({id, self, folder, guard_move(view)});
   }
   return findings;
 }
@@ -84,14 +88,13 @@ std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& cr
 
 bool stop_guard(const CrmClient& crm, Deadline deadline, const Tell& tell) {
   using namespace std::chrono_literals;
-  const std::string self = pacemaker::own_name({}, 5'000);
   // Each look confirms that the last one's probes are due, so the transition is aborted by then.
   while (!has_passed(deadline)) {
-    const auto findings = find_unknown_guests(crm, self);
+    const auto findings = find_unknown_guests(crm);
     if (findings && findings->empty()) return true;
     for (const GuardFinding& guest : findings.value_or(std::vector<GuardFinding>())) {
       if (guest.move != GuardMove::probe) continue;
-      const std::string error = crm.within(20'000).refresh_on(guest.resource, self).note;
+      const std::string error = crm.within(20'000).refresh_on(guest.resource, guest.node).note;
       tell(fmt::format("{}: runs here although Pacemaker lists it as stopped; {}", guest.resource,
                        error.empty() ? "it is probed before its storage stops" : error));
     }

@@ -119,12 +119,12 @@ BootVeto veto_of_boot(const DefinitionPlaces& p, const TakenCensus& t,
   const bool is_unconfirmed = r.veto == Reason::change_unconfirmed;
   if (!is_unconfirmed && !r.inspects_storage) return {r.veto};
   const std::string& definition = definition_of(t, r);
-  const auto doubts = inspect_storage(p, t.newest, definition);
   if (is_unconfirmed && r.holder == NodeId::none) {
     return {r.veto, fmt::format("no record tells which disks the guest used last. If those are "
                                 "{0}: {1} --use-stored; otherwise: {1} --use FILE",
                                 list_of_disks(disks_written_by(definition)), command)};
   }
+  const auto doubts = inspect_storage(p, t.newest, definition);
   const std::string advice =
       doubts && !doubts->empty() ? advice_on(*doubts, definition, command) : "";
   if (is_unconfirmed) {
