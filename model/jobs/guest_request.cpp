@@ -69,10 +69,10 @@ bool is_to_leave(const GuestLook& g) {
 }
 
 // Pacemaker may never begin what it plans, as behind an unmanaged guest. A consent must not take
-// effect days later, when nobody expects it.
+// effect days later, when nobody expects it. Every node counts, since perhaps none can serve it.
 bool has_expired(GuestLook& g) {
   RequestProgress& progress = g.memory.progress;
-  if (!progress.is_served || has_pending_action(g.s) || is_under_way(g.s, g.r)) {
+  if (has_pending_action(g.s) || is_under_way(g.s, g.r)) {
     progress.idle_since_s = 0;
     return false;
   }

@@ -199,6 +199,13 @@ TEST_F(StoredRequest, ExpiresIfPacemakerNeverBeginsWhatItPlans) {
   EXPECT_THAT(times_when(ends, 1'800), ElementsAre(1'800));
 }
 
+TEST_F(StoredRequest, ExpiresIfPacemakerCannotFinishStoppingOnAnyNode) {
+  ask(RequestGoal::migrate);
+  for (NodeState& n : s.nodes) n.is_stopping = true;
+  const auto ends = [](const Decision& d) { return !d.next.resources.front().request.exists(); };
+  EXPECT_THAT(times_when(ends, 1'800), ElementsAre(1'800));
+}
+
 TEST_F(StoredRequest, LosesItsConsentToALaterCommand) {
   let_pacemaker_move_it();
   commit(plan_change(s, {Command::migrate, {0}, 2, {.reboot = true}}).next);
