@@ -21,7 +21,7 @@ inline constexpr std::uint32_t crm_mon_bound_ms = 10'000;
 // The resource that reserves a node (model/jobs/reservation.hpp) has its name after this.
 inline constexpr std::string_view reservation_prefix = "xvm-job-target-";
 constexpr bool is_reservation(std::string_view id) { return id.starts_with(reservation_prefix); }
-// The guard (model/jobs/storage_guard.hpp). The ids of its clone and constraints begin with it.
+// The ids of the guards (model/jobs/storage_guard.hpp) and of their constraints begin with this.
 inline constexpr std::string_view guard_id = "ha-xvm.guard";
 // Only the controller sees these among the resources.
 constexpr bool is_internal(std::string_view id) {

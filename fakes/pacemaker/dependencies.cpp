@@ -47,12 +47,11 @@ struct Revision {
         storage.reservation_stopping | (started & online).without(allowed);
   }
 
-  void plan_guard(NodeSet online) {
+  void plan_guard(NodeSet online, NodeSet allowed) {
     Storage& storage = *m.v.storage;
-    const NodeSet open = does_quorum_allow(true) ? online & a.available : NodeSet{};
-    storage.guard_started = storage.guard_started | (open & storage.guarded);
+    storage.guard_started = storage.guard_started | (allowed & online & storage.guarded);
     storage.guard_stopping =
-        storage.guard_stopping | (storage.guard_started & online).without(open);
+        storage.guard_stopping | (storage.guard_started & online).without(allowed);
   }
 
   void plan_storage() {
@@ -61,7 +60,7 @@ struct Revision {
     if (!does_quorum_allow(false)) wanted = wanted & started;
     can_storage_run = !(wanted & online).empty();
     plan_reservations(online, wanted & a.available);
-    plan_guard(online);
+    plan_guard(online, wanted & a.available);
     if (!m.v.storage->managed) return;
     Side& s = part();
     const NodeSet unwanted = started.without(wanted);

@@ -125,7 +125,7 @@ struct Storage {
   NodeSet reserved = {};
   NodeSet reservation_started = {};
   NodeSet reservation_stopping = {};
-  // A clone on these nodes stops before the storage (model/jobs/storage_guard.hpp). Its stop lasts
+  // A clone on these nodes depends on the storage (model/jobs/storage_guard.hpp). Its stop lasts
   // until GuardStopped.
   NodeSet guarded = {};
   NodeSet guard_started = {};

@@ -46,6 +46,8 @@ TEST_F(Guard, IsRemovedFromAllNodesWithTheLastDependency) {
 TEST(GuardStop, HasAnUnlistedGuestProbedOnceNothingIsUnderWay) {
   EXPECT_EQ(guard_move({.here = Seen::executing}), GuardMove::probe);
   EXPECT_EQ(guard_move({.here = Seen::paused}), GuardMove::probe);
+  EXPECT_EQ(guard_move({.here = Seen::unknown, .has_emulator = true}), GuardMove::probe);
+  EXPECT_EQ(guard_move({.here = Seen::unknown}), GuardMove::pass);
   EXPECT_EQ(guard_move({.here = Seen::incomplete}), GuardMove::wait);
   EXPECT_EQ(guard_move({.here = Seen::executing, .has_action = true}), GuardMove::wait);
   EXPECT_EQ(guard_move({.here = Seen::unknown, .has_action = true}), GuardMove::wait);

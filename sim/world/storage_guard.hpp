@@ -15,6 +15,7 @@ jobs::GuardMove guard_move_for(const W& w, unsigned domain, NodeId n) {
   const jobs::Job& job = w.controls[domain].job;
   const bool is_expected = job.state == jobs::JobState::migrating && NodeId{job.target} == n;
   return jobs::guard_move({.here = seen_from(w, domain, n, n),
+                           .has_emulator = fakes::active(w.domains[domain].places[index(n)].cell),
                            .is_listed = cell.role != pacemaker::Role::stopped,
                            .has_action = cell.running == Op::start || cell.running == Op::stop ||
                                          cell.running == Op::migrate_from,

@@ -14,6 +14,7 @@ namespace {
 using jobs::JobState;
 using jobs::Submission;
 using jobs::Work;
+using testing::AllOf;
 using testing::HasSubstr;
 using testing::Not;
 
@@ -260,19 +261,30 @@ TEST_F(JobsInCib, GuardTheStorageOfEachNodeThatAsksUntilNoGuestNeedsIt) {
   cluster.run("./happen -S");
   EXPECT_EQ(read().resources.size(), 3U);
   EXPECT_FALSE(next.nodes[0].is_guarded);
-  const auto graph_of_standby = [&](const char* node) {
-    return cluster.run(fmt::format(
-        "./crm_attribute -N {0} -n standby -v on && ./crm_simulate -x cib -R -D graph >/dev/null "
-        "&& cat graph && ./crm_attribute -N {0} -n standby -D",
-        node));
+  const auto graph_after = [&](const std::string& change) {
+    return cluster.run(
+        fmt::format("cp cib before && ./{} >/dev/null 2>&1 && ./crm_simulate -x cib "
+                    "-R -D graph >/dev/null && cat graph && mv before cib",
+                    change));
   };
-  EXPECT_THAT(graph_of_standby("n1"), Not(HasSubstr("ha-xvm.guard")));
-  for (const char* storage : {"one", "two"}) {
-    EXPECT_THAT(
-        graph_of_standby("n2"),
-        HasSubstr(fmt::format(R"("ha-xvm.guard-clone_stopped_0" -> "{}_stop_0")", storage)));
-  }
-  cluster.run(R"(sed -i -E 's/<rsc_order id="o-[a-z]*"[^>]*>//g' cib)");
+  const auto guards = [](const char* storage) {
+    return HasSubstr(fmt::format(R"("ha-xvm.guard.{0}_stop_0 n2" -> "{0}-fs_stop_0 n2")", storage));
+  };
+  EXPECT_THAT(graph_after("crm_attribute -N n1 -n standby -v on"),
+              AllOf(HasSubstr("one-fs_stop_0 n1"), Not(HasSubstr("ha-xvm.guard"))));
+  EXPECT_THAT(graph_after("crm_attribute -N n2 -n standby -v on"),
+              AllOf(guards("one"), guards("two")));
+  EXPECT_THAT(graph_after("crm_resource --resource two --ban --node n2"),
+              AllOf(Not(guards("one")), guards("two")));
+
+  cluster.run(R"(sed -i -E 's/<rsc_order id="o-two"[^>]*>//g' cib)");
+  next = decide(read(), host).next;
+  ASSERT_EQ(change_cib(cluster.programs().crm, [&] { return snapshot->change_to(next); }), "");
+  cluster.run("./happen -S");
+  look();
+  EXPECT_THAT(cluster.configuration(),
+              AllOf(HasSubstr("ha-xvm.guard.one"), Not(HasSubstr("ha-xvm.guard.two"))));
+  cluster.run(R"(sed -i -E 's/<rsc_order id="o-one"[^>]*>//g' cib)");
   host.self = 0;
   next = decide(read(), host).next;
   ASSERT_EQ(change_cib(cluster.programs().crm, [&] { return snapshot->change_to(next); }), "");

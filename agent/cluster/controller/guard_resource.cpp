@@ -1,7 +1,7 @@
 #include "agent/cluster/controller/guard_resource.hpp"
 
+#include "agent/cluster/controller/needed_clone.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "model/jobs/storage_guard.hpp"
 
 #include <fmt/format.h>
@@ -12,156 +12,174 @@
 namespace xvm::agent {
 namespace {
 
-// No default of the cluster may apply to it. With a priority below the default, it is placed after
-// the guests, and does not count in their placement.
+// In these patterns {0} is guard_id and {1} the guarded clone, which comes last so that no id of
+// the administrator's can make two of ours equal. No default of the cluster may apply to a guard.
+// With critical=false it moves no instance of that clone, and with a priority below the default it
+// does not count in the placement of guests.
 constexpr const char* guard_clone = R"(
-<clone id="{0}-clone">
-  <meta_attributes id="{0}.meta">
-    <nvpair id="{0}.role" name="target-role" value="Started"/>
-    <nvpair id="{0}.managed" name="is-managed" value="true"/>
-    <nvpair id="{0}.priority" name="priority" value="-1"/>
+<clone id="{0}-clone.{1}">
+  <meta_attributes id="{0}-meta.{1}">
+    <nvpair id="{0}-role.{1}" name="target-role" value="Started"/>
+    <nvpair id="{0}-managed.{1}" name="is-managed" value="true"/>
+    <nvpair id="{0}-priority.{1}" name="priority" value="-1"/>
+    <nvpair id="{0}-critical.{1}" name="critical" value="false"/>
+    <nvpair id="{0}-interleave.{1}" name="interleave" value="true"/>
   </meta_attributes>
-  <primitive id="{0}" class="ocf" provider="xvm-internal" type="guard">
-    <meta_attributes id="{0}.own">
-      <nvpair id="{0}.requires" name="requires" value="quorum"/>
-      <nvpair id="{0}.own-priority" name="priority" value="0"/>
+  <primitive id="{0}.{1}" class="ocf" provider="xvm-internal" type="guard">
+    <meta_attributes id="{0}-own.{1}">
+      <nvpair id="{0}-requires.{1}" name="requires" value="quorum"/>
+      <nvpair id="{0}-own-priority.{1}" name="priority" value="0"/>
     </meta_attributes>
     <operations>
-      <op id="{0}.start" name="start" interval="0" timeout="60s" on-fail="ignore"/>
-      <op id="{0}.stop" name="stop" interval="0" timeout="900s" on-fail="ignore"/>
+      <op id="{0}-start.{1}" name="start" interval="0" timeout="60s" on-fail="ignore"/>
+      <op id="{0}-stop.{1}" name="stop" interval="0" timeout="900s" on-fail="ignore"/>
     </operations>
   </primitive>
 </clone>)";
 
-std::string clone_id() { return fmt::format("{}-clone", guard_id); }
+constexpr const char* guard_location = R"(
+<rsc_location id="{0}-nodes.{1}" rsc="{0}-clone.{1}" resource-discovery="exclusive">
+  <rule id="{0}-rule.{1}" score="0" boolean-op="or"/>
+</rsc_location>)";
 
-// A clone, and its action that waits for the guard's stop.
-using GuardOrders = std::set<std::pair<std::string, std::string>>;
+constexpr const char* guard_colocation = R"(
+<rsc_colocation id="{0}-with.{1}" rsc="{0}-clone.{1}" with-rsc="{1}" score="INFINITY"/>)";
 
-GuardOrders wanted_orders(const CibSnapshot& s) {
-  GuardOrders orders;
-  for (const jobs::Resource r : guarded_clones(s)) {
-    const pugi::xml_node clone =
-        s.primitive(r).select_node("ancestor::*[parent::resources]").node();
-    orders.emplace(clone.attribute("id").value(), "stop");
-    const pacemaker::CibValues values(s.cib().child("configuration"), s.primitive(r));
-    if (pacemaker::is_true(values.meta("promotable")) || std::string_view(clone.name()) == "master")
-      orders.emplace(clone.attribute("id").value(), "demote");
-  }
-  return orders;
+constexpr const char* guard_order = R"(
+<rsc_order id="{0}-after.{1}" first="{1}" then="{0}-clone.{1}"/>)";
+
+constexpr const char* guard_demotion = R"(
+<rsc_order id="{0}-demote.{1}" first="{0}-clone.{1}" first-action="stop" then="{1}"
+           then-action="demote" kind="Optional" symmetrical="false"/>)";
+
+std::set<NeededClone> clones_to_guard(const CibSnapshot& s) {
+  std::set<NeededClone> clones;
+  for (const jobs::Resource r : guarded_clones(s)) clones.insert(clone_of(s, r));
+  return clones;
 }
 
-pugi::xpath_node_set guard_constraints(pugi::xml_node cib) {
-  const std::string path =
-      fmt::format("configuration/constraints/*[starts-with(@id, '{}.')]", guard_id);
-  return cib.select_nodes(path.c_str());
+// The clones and constraints that are ours.
+pugi::xpath_node_set guard_elements(pugi::xml_node cib) {
+  return cib.select_nodes(
+      fmt::format("configuration/*/*[starts-with(@id, '{}')]", guard_id).c_str());
+}
+
+jobs::Nodes listed_nodes(const CibSnapshot& s, pugi::xml_node location) {
+  jobs::Nodes nodes = 0;
+  for (const pugi::xml_node one : location.child("rule").children("expression"))
+    nodes |= jobs::only(s.node_called(one.attribute("value").value()));
+  return nodes;
 }
 
 jobs::Nodes listed_nodes(const CibSnapshot& s) {
   jobs::Nodes nodes = 0;
-  for (const pugi::xpath_node& constraint : guard_constraints(s.cib())) {
-    for (const pugi::xml_node one : constraint.node().child("rule").children("expression"))
-      nodes |= jobs::only(s.node_called(one.attribute("value").value()));
-  }
+  for (const pugi::xpath_node& one : guard_elements(s.cib())) nodes |= listed_nodes(s, one.node());
   return nodes;
 }
 
+// As new elements: the guard's clone first, then its location and its other constraints.
+pugi::xml_document guard_of(const NeededClone& clone) {
+  const std::string pattern = std::string(guard_clone) + guard_location + guard_colocation +
+                              guard_order + (clone.is_promotable ? guard_demotion : "");
+  pugi::xml_document guard;
+  (void)guard.load_string(fmt::format(fmt::runtime(pattern), guard_id, clone.id).c_str());
+  return guard;
+}
+
+pugi::xml_node section_for(pugi::xml_node cib, pugi::xml_node element) {
+  const bool is_clone = std::string_view(element.name()) == "clone";
+  return cib.child("configuration").child(is_clone ? "resources" : "constraints");
+}
+
+pugi::xml_node present(pugi::xml_node cib, pugi::xml_node element) {
+  return section_for(cib, element).find_child_by_attribute("id", element.attribute("id").value());
+}
+
 // What exists keeps its place: Pacemaker may reject crm_diff's patch for elements that have moved.
-class GuardConstraints {
- public:
-  explicit GuardConstraints(pugi::xml_node cib) : cib_(cib) {}
+void list_nodes(pugi::xml_node location, const CibSnapshot& s, jobs::Nodes nodes,
+                const NeededClone& clone) {
+  pugi::xml_node rule = location.child("rule");
+  for (jobs::Node n = 0; n < s.node_count(); ++n) {
+    if (!jobs::has(nodes, n) || rule.find_child_by_attribute("value", s.name_of(n).c_str()))
+      continue;
+    const auto number = std::ranges::distance(rule.children()) + 1;
+    pacemaker::with_attributes(rule.append_child("expression"),
+                               {{"id", fmt::format("{}-node-{}.{}", guard_id, number, clone.id)},
+                                {"attribute", "#uname"},
+                                {"operation", "eq"},
+                                {"value", s.name_of(n)}});
+  }
+}
 
-  void add_nodes(const CibSnapshot& s, jobs::Nodes nodes, const char* score) {
-    const pugi::xml_node location = element(
-        all(), "rsc_location", "nodes", {{"rsc", clone_id()}, {"resource-discovery", "exclusive"}});
-    const pugi::xml_node rule =
-        element(location, "rule", "rule", {{"score", score}, {"boolean-op", "or"}});
-    for (jobs::Node n = 0; n < s.node_count(); ++n) {
-      if (!jobs::has(nodes, n)) continue;
-      element(rule, "expression", fmt::format("node-{}", n + 1),
-              {{"attribute", "#uname"}, {"operation", "eq"}, {"value", s.name_of(n)}});
+// Pacemaker logs an error for a clone that is removed while it runs, so a later look removes it.
+void remove_others(pugi::xml_node cib, const CibSnapshot& s, std::set<pugi::xml_node> kept) {
+  const pugi::xpath_node_set all = guard_elements(cib);
+  for (const pugi::xpath_node& one : all) {
+    const std::string_view primitive = one.node().child("primitive").attribute("id").value();
+    const auto runs = [&](const CrmResource& r) {
+      return r.id.substr(0, r.id.find(':')) == primitive && r.managed && !r.nodes.empty();
+    };
+    if (kept.contains(one.node()) || std::ranges::none_of(s.schedule().status.internal, runs))
+      continue;
+    pacemaker::set_meta(one.node(), "target-role", "Stopped");
+    kept.insert(one.node());
+    for (const pugi::xpath_node& other : all) {
+      const bool is_its_location =
+          other.node().child("rule") &&
+          pacemaker::attribute_of(other.node(), "rsc") == pacemaker::attribute_of(one.node(), "id");
+      if (is_its_location) kept.insert(other.node());
     }
   }
-
-  void add_orders(const GuardOrders& orders) {
-    for (const auto& [then, action] : orders) {
-      element(all(), "rsc_order", fmt::format("{}-{}", action, then),
-              {{"first", clone_id()},
-               {"first-action", "stop"},
-               {"then", then},
-               {"then-action", action},
-               {"kind", "Optional"},
-               {"symmetrical", "false"}});
-    }
+  for (const pugi::xpath_node& one : all) {
+    if (!kept.contains(one.node())) one.parent().remove_child(one.node());
   }
-
-  void remove_others() {
-    for (const pugi::xpath_node& constraint : guard_constraints(cib_)) {
-      for (const pugi::xpath_node& one : constraint.node().select_nodes("rule/expression")) {
-        if (!kept_.contains(one.node())) one.parent().remove_child(one.node());
-      }
-      if (!kept_.contains(constraint.node())) all().remove_child(constraint.node());
-    }
-  }
-
- private:
-  pugi::xml_node all() const { return cib_.child("configuration").child("constraints"); }
-
-  pugi::xml_node element(pugi::xml_node parent, const char* kind, const std::string& name,
-                         pacemaker::Attributes attributes) {
-    const std::string id = fmt::format("{}.{}", guard_id, name);
-    pugi::xml_node found = parent.find_child_by_attribute("id", id.c_str());
-    if (!found) found = pacemaker::with_attributes(parent.append_child(kind), {{"id", id}});
-    kept_.insert(found);
-    return pacemaker::with_attributes(found, attributes);
-  }
-
-  pugi::xml_node cib_;
-  std::set<pugi::xml_node> kept_;
-};
+}
 
 }  // namespace
 
 jobs::Nodes guarded_nodes(const CibSnapshot& s) {
-  const jobs::Nodes listed = listed_nodes(s);
-  if (listed == 0) return 0;
-  GuardOrders present;
-  for (const pugi::xpath_node& found : guard_constraints(s.cib())) {
-    if (const pugi::xml_attribute then = found.node().attribute("then"))
-      present.emplace(then.value(), found.node().attribute("then-action").value());
-  }
+  jobs::Nodes nodes = listed_nodes(s);
+  if (nodes == 0) return 0;
+  const std::set<NeededClone> clones = clones_to_guard(s);
   // A guard that no guest needs still counts, so that it is removed.
-  const GuardOrders wanted = wanted_orders(s);
-  return wanted.empty() || wanted == present ? listed : 0;
+  if (clones.empty()) return nodes;
+  std::size_t count = 0;
+  for (const NeededClone& clone : clones) {
+    const pugi::xml_document guard = guard_of(clone);
+    for (const pugi::xml_node element : guard.children()) {
+      const pugi::xml_node found = present(s.cib(), element);
+      if (!found) return 0;
+      if (element.child("rule")) nodes &= listed_nodes(s, found);
+      ++count;
+    }
+  }
+  return count == guard_elements(s.cib()).size() ? nodes : 0;
 }
 
 void write_guard(pugi::xml_node cib, const CibSnapshot& s, const jobs::Configuration& next) {
-  jobs::Nodes added = 0;
-  jobs::Nodes removed = 0;
+  jobs::Nodes nodes = 0;
+  bool has_changed = false;
   for (jobs::Node n = 0; n < s.node_count(); ++n) {
-    if (next.nodes[n].is_guarded != s.configuration.nodes[n].is_guarded)
-      (next.nodes[n].is_guarded ? added : removed) |= jobs::only(n);
+    has_changed |= next.nodes[n].is_guarded != s.configuration.nodes[n].is_guarded;
+    if (next.nodes[n].is_guarded) nodes |= jobs::only(n);
   }
-  if ((added | removed) == 0) return;
-  const jobs::Nodes nodes = (listed_nodes(s) | added) & ~removed;
-  GuardConstraints constraints(cib);
-  pugi::xml_node resources = cib.child("configuration").child("resources");
-  const pugi::xml_node clone = resources.find_child_by_attribute("id", clone_id().c_str());
-  const auto must_stop = [](const CrmResource& r) {
-    return r.id.starts_with(guard_id) && r.managed && !r.nodes.empty();
-  };
-  if (nodes == 0 && std::ranges::any_of(s.schedule().status.internal, must_stop)) {
-    // Pacemaker logs an error for a clone that is removed while it runs. The next look removes it.
-    constraints.add_nodes(s, listed_nodes(s), "-INFINITY");
-  } else if (nodes == 0) {
-    resources.remove_child(clone);
-  } else {
-    const std::string xml = clone ? "" : fmt::format(guard_clone, guard_id);
-    (void)resources.append_buffer(xml.data(), xml.size());
-    constraints.add_nodes(s, nodes, "0");
-    constraints.add_orders(wanted_orders(s));
+  if (!has_changed) return;
+  nodes |= listed_nodes(s);
+  std::set<pugi::xml_node> kept;
+  for (const NeededClone& clone : clones_to_guard(s)) {
+    const pugi::xml_document guard = guard_of(clone);
+    for (const pugi::xml_node element : guard.children()) {
+      pugi::xml_node found = present(cib, element);
+      if (!found) {
+        found = section_for(cib, element).append_copy(element);
+        // It may have been on its way out.
+        pacemaker::set_meta(present(cib, guard.first_child()), "target-role", "Started");
+      }
+      if (element.child("rule")) list_nodes(found, s, nodes, clone);
+      kept.insert(found);
+    }
   }
-  constraints.remove_others();
+  remove_others(cib, s, std::move(kept));
 }
 
 }  // namespace xvm::agent

@@ -1,6 +1,6 @@
 #include "agent/cluster/controller/reservation_resource.hpp"
 
-#include "agent/pacemaker/cib_values.hpp"
+#include "agent/cluster/controller/needed_clone.hpp"
 #include "model/jobs/reservation.hpp"
 
 #include <fmt/format.h>
@@ -91,15 +91,10 @@ void write_reservation(pugi::xml_node cib, const CibSnapshot& s, const jobs::Con
     const jobs::Job& job = next.resources[guest].job;
     if (job.target != n || job.state != jobs::JobState::migrating) continue;
     for (const jobs::Resource r : clones_needed_on(s, guest, n)) {
-      const pugi::xml_node clone =
-          s.primitive(r).select_node("ancestor::*[parent::resources]").node();
-      const std::string name = clone.attribute("id").value();
+      const auto [name, is_promotable] = clone_of(s, r);
       if (child_called(constraints, fmt::format("{}.with-{}", id, name))) continue;
       append_xml(constraints, fmt::format(reservation_dependency, id, name));
-      const pacemaker::CibValues values(s.cib().child("configuration"), s.primitive(r));
-      if (pacemaker::is_true(values.meta("promotable")) ||
-          std::string_view(clone.name()) == "master")
-        append_xml(constraints, fmt::format(reservation_demotion, id, name));
+      if (is_promotable) append_xml(constraints, fmt::format(reservation_demotion, id, name));
     }
   }
 }

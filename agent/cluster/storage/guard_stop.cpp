@@ -5,6 +5,7 @@
 #include "agent/cluster/storage/guests_on_storage.hpp"
 #include "agent/cluster/storage/managed_guests.hpp"
 #include "agent/guest/control/method_lock.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/job_mark.hpp"
@@ -30,6 +31,13 @@ bool has_action(const LocalFolder& folder) {
   const std::string running = running_method(folder);
   return std::ranges::any_of(std::array{Method::start, Method::stop, Method::take_over},
                              [&](Method m) { return running.starts_with(to_text(m)); });
+}
+
+// The CIB names a guest by its UUID or by its name.
+bool has_emulator(const DomainKey& key) {
+  const std::string folder = qemu_pid_folder(default_uri());
+  return key.uuid.empty() ? emulator_started_ms(key, folder) != 0
+                          : find_emulator(key, folder).has_value();
 }
 
 struct GuardFinding {
@@ -66,6 +74,7 @@ std::optional<std::vector<GuardFinding>> find_unknown_guests(const CrmClient& cr
     const auto mark = marks.find(id);
     jobs::GuardedGuest view{
         .here = is_active ? Seen::executing : Seen::unknown,
+        .has_emulator = is_active || has_emulator(guest.key),
         .is_listed = !pacemaker::is_off_on(cib, id, self),
         .has_action = has_action(folder),
         .has_reservation = mark != marks.end() && mark->second.target == self &&

@@ -9,7 +9,7 @@ LAB=${XVM_TEST_LAB:-lost-source-$$}
 # shellcheck source=ci/tests/pacemaker/typical_steps.sh
 . ci/tests/pacemaker/typical_steps.sh
 
-is_guarded() { on n1 crm_resource --resource ha-xvm.guard-clone --locate | grep -w "$1"; }
+is_guarded() { on n1 crm_resource --resource ha-xvm.guard-clone.storage --locate | grep -w "$1"; }
 guest_arrives_unreported() {
   remember
   # app must not be restarted with db, which fails over. Ordered before db, its stop on the target

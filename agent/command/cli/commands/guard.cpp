@@ -12,7 +12,7 @@ Subcommand add_guard_command(CLI::App& app) {
   CLI::App* command =
       add_command(app, "guard",
                   "Have Pacemaker probe the protected guests that run here without its knowledge.\n"
-                  "The resource ha-xvm.guard runs this before the node's storage stops.",
+                  "The resources ha-xvm.guard.* run this before a node's storage stops.",
                   "xvm guard --timeout 60");
   add_timeout_option(*command, *timeout_s, "Time for all guests");
   return {command, [timeout_s] {
