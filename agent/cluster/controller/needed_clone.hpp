@@ -9,7 +9,7 @@ namespace xvm::agent {
 struct NeededClone {
   std::string id;
   bool is_promotable = false;
-  friend auto operator<=>(const NeededClone&, const NeededClone&) = default;
+  friend bool operator<(const NeededClone& a, const NeededClone& b) { return a.id < b.id; }
 };
 
 // `member`: any of its primitives.
