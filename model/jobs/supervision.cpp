@@ -306,18 +306,6 @@ class Supervisor : GuestLook {
     return !has_pending_action(s) && is_due(memory.retry, first_retry_s, longest_s);
   }
 
-  // A guest that must run with this one has no node.
-  bool keeps_other_down() const {
-    for (Resource i = 0; i < s.resources.size(); ++i) {
-      const ResourceState& other = s.resources[i];
-      if (other.kind == ResourceKind::guest && other.place == Place::nowhere && other.is_managed &&
-          !other.is_under_way() && s.configuration.resources[i].role == TargetRole::started &&
-          s.needed_by(i)[r])
-        return true;
-    }
-    return false;
-  }
-
   // No guest is given up, and what was no fault of this node does not count against it.
   bool allow_start() {
     const bool is_excused =
@@ -325,8 +313,7 @@ class Supervisor : GuestLook {
         (local.has_failed_here && local.history.is_blameless() && !state.is_failed);
     const bool is_given_up =
         local.is_banned_here && state.place == Place::nowhere && !is_disabled();
-    const bool is_in_the_way = local.is_banned_here && !state.is_failed && keeps_other_down();
-    if ((!is_excused && !is_given_up && !is_in_the_way) || !state.is_managed || state.is_pending) {
+    if ((!is_excused && !is_given_up) || !state.is_managed || state.is_pending) {
       memory.start.next_s = 0;
       if (!local.has_failed_here && now_s - memory.allowed_s > longest_supervision_pause_s)
         memory.start = {};

@@ -303,17 +303,6 @@ TEST_F(Supervision, AGuestThatNoNodeTakesAnyMoreIsTriedEverLater) {
   EXPECT_THAT(times_of(Call::refresh, 2'000), IsEmpty());
 }
 
-TEST_F(Supervision, ABanIsLiftedIfAGuestThatNeedsTheBannedOneHasNoNode) {
-  guest().nodes = 2;
-  local().is_banned_here = true;
-  s.resources.emplace_back();
-  s.configuration.resources.emplace_back();
-  s.plan.emplace_back();
-  EXPECT_THAT(times_of(Call::clear_fail_count, 400), IsEmpty());
-  s.dependencies = {{.dependent = 1, .needed = 0}};
-  EXPECT_THAT(times_of(Call::clear_fail_count, 400), ElementsAre(10, 30, 70, 150, 310));
-}
-
 TEST_F(Supervision, AMigrationByHandDoesNotCountAgainstTheNode) {
   guest().nodes = 2;
   local().has_failed_here = true;
