@@ -106,19 +106,23 @@ struct CibLibrary {
   using Xml = std::unique_ptr<void, void (*)(void*)>;
 
   // Null: no answer.
-  Xml read(int options) const {
+  Xml read(int options, const char* section = nullptr) const {
     void* answer = nullptr;
-    const int code = query(cib, nullptr, &answer, options | cib_sync_call);
+    const int code = query(cib, section, &answer, options | cib_sync_call);
     Xml xml(answer, free_xml);
     if (code != 0) xml.reset();
     return xml;
   }
 
+  XmlNode* child(void* parent, std::string_view name) const {
+    XmlNode* found = first_child(parent);
+    while (found != nullptr && found->name != name) found = next_sibling(found);
+    return found;
+  }
+
   // False: `copy` is of another version, or is spoilt.
   bool apply(void* notification, void* copy) const {
-    XmlNode* result = first_child(notification);
-    while (result != nullptr && std::string_view(result->name) != "cib_update_result")
-      result = next_sibling(result);
+    XmlNode* const result = child(notification, "cib_update_result");
     XmlNode* const diff = result == nullptr ? nullptr : first_child(result);
     return diff != nullptr && apply_patchset(copy, diff, true) == 0;
   }
@@ -196,7 +200,11 @@ class CibFollower {
 
   void note_diff(void* message) {
     const std::string text = library_.to_text(message);
-    if (copy_ && !(is_safe_to_apply(text) && library_.apply(message, copy_.get()))) copy_.reset();
+    const bool is_safe = is_safe_to_apply(text);
+    const bool is_applied = copy_ && (is_safe || changes_only_configuration(text)) &&
+                            library_.apply(message, copy_.get());
+    if (!is_applied) copy_.reset();
+    is_unverified_ |= !is_safe;
     announce(!changes_only_status(text), actions_.note(text));
   }
 
@@ -211,6 +219,13 @@ class CibFollower {
     }
   }
 
+  // No digest has checked those diffs. The configuration is a fifth of the CIB.
+  bool verify_configuration() {
+    if (!std::exchange(is_unverified_, false)) return true;
+    const std::string own = library_.to_text(library_.child(copy_.get(), "configuration"));
+    return !own.empty() && own == library_.to_text(library_.read(0, "configuration").get());
+  }
+
   bool is_copy_current() {
     if (!copy_) return false;
     const auto now = version_of_cib(library_.to_text(library_.read(cib_no_children).get()));
@@ -222,7 +237,7 @@ class CibFollower {
     // A diff that was applied since may be newer than the answer.
     const bool is_ahead =
         !is_sent_ && own && own->configuration == now->configuration && own->updates > now->updates;
-    if (own == now || is_ahead) return true;
+    if (own == now || is_ahead) return verify_configuration();
     if (is_sent_) announce(false);
     return false;
   }
@@ -230,7 +245,7 @@ class CibFollower {
   bool read_anew() {
     take_notifications();
     copy_ = library_.read(0);
-    is_sent_ = false;
+    is_sent_ = is_unverified_ = false;
     return copy_ != nullptr;
   }
 
@@ -250,6 +265,7 @@ class CibFollower {
   CibLibrary library_;
   PendingActions actions_;
   CibLibrary::Xml copy_{nullptr, nullptr};  // null: unknown
+  bool is_unverified_ = false;              // its configuration
   bool is_sent_ = false;
   std::optional<CibVersion> version_;         // of the copy that was sent last
   bool has_announced_configuration_ = false;  // since then
@@ -273,6 +289,17 @@ bool changes_only_status(std::string_view notification) {
          !diff.select_node(
              "change[not(starts-with(@path, '/cib/status'))][@path!='/cib' or "
              "@operation!='modify' or change-list/change-attr[@name!='num_updates']]");
+}
+
+bool changes_only_configuration(std::string_view notification) {
+  pugi::xml_document document;
+  (void)document.load_buffer(notification.data(), notification.size());
+  const pugi::xml_node diff = document.document_element().child("cib_update_result").child("diff");
+  return diff.select_node("change[starts-with(@path, '/cib/configuration')]") &&
+         !diff.select_node(
+             "change[not(starts-with(@path, '/cib/configuration'))][@path!='/cib' or "
+             "@operation!='modify' or change-list/change-attr[@name!='epoch' and "
+             "@name!='num_updates']]");
 }
 
 bool is_safe_to_apply(std::string_view notification) {

@@ -28,6 +28,7 @@ int follow_cib();
 
 // Of pacemaker-based's notification of a diff. False also if it is not understood.
 bool changes_only_status(std::string_view notification);
+bool changes_only_configuration(std::string_view notification);
 // It has a digest, by which the result is checked, or only records actions. That excludes a join.
 bool is_safe_to_apply(std::string_view notification);
 

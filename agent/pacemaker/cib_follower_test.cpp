@@ -28,6 +28,17 @@ TEST(CibNotification, IsOfTheStatusOnlyIfEveryChangeIs) {
     EXPECT_FALSE(changes_only_status(notification_of(status + other))) << other;
 }
 
+TEST(CibNotification, IsOfTheConfigurationOnlyIfEveryChangeIs) {
+  const std::string edit =
+      change_of_root("epoch") + "<change operation='create' path='/cib/configuration/resources'/>";
+  EXPECT_TRUE(changes_only_configuration(notification_of(edit)));
+  EXPECT_FALSE(changes_only_configuration(notification_of(change_of_root("epoch"))));
+  for (const std::string& other : {change_of_root("admin_epoch"), change_of_root("dc-uuid"),
+                                   std::string("<change operation='delete' path='/cib/status/a'/>"),
+                                   std::string("<change operation='create' path='/cib'/>")})
+    EXPECT_FALSE(changes_only_configuration(notification_of(edit + other))) << other;
+}
+
 TEST(CibNotification, WithoutADigestIsAppliedOnlyIfItRecordsActions) {
   const std::string action =
       change_of_root("num_updates") +

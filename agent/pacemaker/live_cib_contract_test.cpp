@@ -38,6 +38,9 @@ class RealCib : public testing::Test {
   static std::string normalized(const std::string& text) {
     pugi::xml_document document;
     (void)document.load_string(text.c_str());
+    // No diff has these, and nothing of ours reads them.
+    for (const char* name : {"cib-last-written", "update-origin", "update-client", "update-user"})
+      document.child("cib").remove_attribute(name);
     std::ostringstream printed;
     document.print(printed);
     return printed.str();

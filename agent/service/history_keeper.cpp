@@ -24,6 +24,8 @@ namespace {
 
 constexpr std::uint64_t shortest_pause_ms = 2'000;  // between two looks
 constexpr std::uint64_t after_news_ms = 30'000;
+// A short migration is over by then.
+constexpr std::uint64_t news_age_ms = 10'000;
 constexpr std::uint64_t rare_ms = 60'000;
 constexpr std::uint64_t sign_of_life_ms = 5'000;
 // Corosync has dropped a dead node by then.
@@ -45,6 +47,7 @@ class HistoryKeeper {
     const bool has_news = std::exchange(size_, size) != size;
     if (has_news) {
       for (auto& [node, link] : links_) link.send_history();
+      if (news_ms_ <= looked_ms_) first_news_ms_ = now_ms;
       news_ms_ = now_ms;
     }
     if (cib_.has_new_configuration() || has_news) {
@@ -65,7 +68,7 @@ class HistoryKeeper {
     if (is_due_) return failures_ < 30 ? shortest_pause_ms : rare_ms;
     std::uint64_t pause = std::numeric_limits<std::uint64_t>::max();
     // The CIB has shown no cause for them, and each look slows migrations down.
-    if (news_ms_ > looked_ms_) pause = after_news_ms;
+    if (news_ms_ > looked_ms_ && now_ms - first_news_ms_ >= news_age_ms) pause = after_news_ms;
     for (const auto& [node, link] : links_) {
       const std::uint64_t silence_ms = link.signs().silence_ms(now_ms);
       if (silence_ms > 0)
@@ -217,6 +220,7 @@ class HistoryKeeper {
   std::uint64_t linked_ms_ = 0;
   std::uint64_t touched_ms_ = 0;
   std::uint64_t news_ms_ = 0;
+  std::uint64_t first_news_ms_ = 0;  // since the last look
   std::uint64_t notified_ms_ = 0;
   std::future<std::vector<std::string>> hooks_;
 };

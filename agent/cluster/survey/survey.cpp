@@ -325,18 +325,15 @@ void add_debts(Situation& s) {
 }
 
 // Of a migration that runs now; a few do so at a time.
-std::string copy_under_way(const Asked& asked, const records::NamedClaim& claim,
-                           Clock::time_point deadline) {
-  if (!is_migration(claim.state) || !claim.owner || !claim.other || asked.key.uuid.empty()) {
-    return {};
-  }
-  const Resource& r = *asked.prepared.resource;
+std::string copy_under_way(const Resource& r, const DomainKey& key,
+                           const records::NamedClaim& claim, Clock::time_point deadline) {
+  if (!is_migration(claim.state) || !claim.owner || !claim.other || key.uuid.empty()) return {};
   const NodeId source = node_called(*claim.owner, r.nodes);
   const std::string uri = source == NodeId::none ? "" : Hypervisors(r, nullptr).uri_of(source);
   if (uri.empty()) return {};
   const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(deadline - Clock::now());
   const std::int64_t patience_ms = std::clamp<std::int64_t>(left.count(), 0, 500);
-  const auto now = bounded(patience_ms, [uri, is_peer = source != r.self, key = asked.key] {
+  const auto now = bounded(patience_ms, [uri, is_peer = source != r.self, key] {
     const auto there = make_hypervisor(uri, is_peer);
     const MigrationProgress copy = there->progress(key);
     if (copy.known) return copy.total_bytes == 0 ? "starting" : text_of(copy);
@@ -458,7 +455,7 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
   }
   add_storage(s, asked, deadline);
   add_debts(s);
-  s.copy = copy_under_way(asked, s.claim.claim, deadline);
+  s.copy = copy_under_way(r, asked.key, s.claim.claim, deadline);
   // A node that only votes is in the list because it asks.
   if (s.nodes[index(r.self)].seen.activity == Activity::unknown && !has_hypervisor()) {
     s.nodes.erase(s.nodes.begin() + static_cast<std::ptrdiff_t>(index(r.self)));
@@ -483,6 +480,17 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
 }
 
 }  // namespace
+
+std::string progress_of_copy(const Options& resource) {
+  const Prepared p = prepare_for_reading(resource, CallTime(10'000));
+  if (!p.errors.empty()) return {};
+  const auto claim = bounded(500, [r = p.resource, names = *p.names] {
+    return read_claim(AdminFolder(r->config.admin, r->name), names, r->name).claim;
+  });
+  if (!claim) return {};
+  const DomainKey key = known_key(p, CallTime(1'000));
+  return copy_under_way(*p.resource, key, *claim, Clock::now() + std::chrono::seconds(1));
+}
 
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
                               const std::string& crm_mon_program, const Schedule& known) {

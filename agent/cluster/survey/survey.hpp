@@ -23,4 +23,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
                               const std::string& crm_mon = crm_mon_path,
                               const Schedule& known = {});
 
+// Situation::copy alone. It does not ask the cluster manager, which would slow the copy down.
+std::string progress_of_copy(const Options& resource);
+
 }  // namespace xvm::agent

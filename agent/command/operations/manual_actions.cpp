@@ -18,13 +18,19 @@
 #include "agent/guest/control/shared_definition.hpp"
 #include "agent/guest/definitions/domain_file.hpp"
 #include "agent/guest/definitions/keeper.hpp"
+#include "agent/guest/driver/node_state.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
+#include "agent/guest/store/admin_folder.hpp"
+#include "agent/hypervisor/emulator.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/hypervisor/xen/toolstack_hypervisor.hpp"
+#include "agent/pacemaker/client.hpp"
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/system/config/config.hpp"
 #include "agent/system/config/config_file.hpp"
+#include "agent/system/process/background_call.hpp"
+#include "model/records/claim_record.hpp"
 
 #include <fmt/format.h>
 
@@ -50,12 +56,34 @@ std::string who_is_in_the_way(const Options& o) {
                      o.resource, method);
 }
 
+// The usual case of a sweep: another node holds the guest, and no copy of it is here. Only the
+// members matter then.
+bool is_plainly_elsewhere(const Options& o) {
+  const Config config = settings_of(o);
+  const auto names = records::NodeNames::of(config.nodelist);
+  if (!names || config.peer_uri == no_peer_uri) return false;
+  const auto is_elsewhere = [config, o, names = *names] {
+    const NewestClaimFile newest = AdminFolder(config.admin, o.resource).read_newest_claim();
+    const Claim claim = records::parse_claim(newest.text, newest.epoch, names).value_or({}).claim;
+    const NodeState state({o.state_folder, o.resource}, o.resource, names);
+    return claim.state == ClaimState::held && !claim.unsettled() &&
+           claim.owner != node_called(o.node, config.nodelist) &&
+           proves_no_emulator(state.read().uuid, qemu_pid_folder(config.uri));
+  };
+  return bounded(1'000, is_elsewhere).value_or(false);
+}
+
 // Under Pacemaker its crm_mon says who is a member. Where nobody does, every node counts as one.
 void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   if (cluster_commands_present(o.cluster_commands)) return;
   const auto ask = [] { return ask_crm_mon(5'000); };
-  // A stop is the same without it.
-  const auto first = o.method == Method::stop ? std::nullopt : std::optional(ask());
+  // Each node sweeps each guest, so with crm_mon the work would grow as the square of their number.
+  const bool is_routine = o.method == Method::reconcile && is_plainly_elsewhere(o);
+  std::optional<CrmMonAnswer> first;
+  if (is_routine) first = CrmClient{}.within(5'000).ask_members();
+  // Only the whole status tells whether a new node can run the guest. A stop needs none.
+  const bool has_new_node = first && first->status && !JoinedNodes(*first->status).of(o).empty();
+  if (has_new_node || (!first && o.method != Method::stop)) first = ask();
   // A Pacemaker that is only slow still monitors the guest, and may be running a job for it.
   if (first && first->no_cluster) return;
   if (first && first->status) o.joined = JoinedNodes(*first->status).of(o);
@@ -65,8 +93,10 @@ void ask_pacemaker(Options& o, std::int64_t budget_ms) {
   if (node_called(o.node, config.nodelist) == NodeId::none) return;
   o.settings = config;
   o.budget_ms = budget_ms;
-  const auto has_job = [resource = o.resource, method = o.method] {
+  const auto has_job = [resource = o.resource, method = o.method, is_routine] {
     if (method != Method::reconcile) return false;
+    // So a migration that has begun since is left alone.
+    if (is_routine) return true;
     const auto mark = pacemaker::ask_job(resource, 4'000);
     return !mark || mark->job.may_have_arrived();
   };

@@ -82,7 +82,7 @@ void tell_when_interrupted(const SwitchOrder& order) {
 
 void tell_progress_of(const SwitchOrder& order) {
   if (!order.tell) return;
-  const std::string copy = survey({order.common}, 900).front().copy;
+  const std::string copy = progress_of_copy(order.common);
   if (!copy.empty()) order.tell(copy);
 }
 

@@ -16,9 +16,9 @@
 namespace xvm::agent {
 namespace {
 
-Situation situation_of(Options o, const std::string& resource, std::int64_t timeout_ms) {
+Situation situation_of(Options o, const std::string& resource) {
   o.resource = resource;
-  return complete(o).empty() ? survey({o}, timeout_ms).front() : Situation{};
+  return complete(o).empty() ? survey({o}, 3'000).front() : Situation{};
 }
 
 }  // namespace
@@ -57,7 +57,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
   request.order.crm = request.order.crm.with_live_cib();
   request.order.diagnose = [locations](const std::string& resource) {
     return without_numbers(
-        fmt::format("{}", fmt::join(situation_of(locations, resource, 3'000).remarks, "; ")));
+        fmt::format("{}", fmt::join(situation_of(locations, resource).remarks, "; ")));
   };
   request.order.find_storage_losses = storage_loss_finder(locations.state_folder);
   if (request.as_json) return {};
@@ -66,7 +66,9 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
     std::fprintf(stderr, "%s\n", text::one_line(line).c_str());
   };
   request.order.show_copy = [locations](const std::string& resource) {
-    const std::string copy = situation_of(locations, resource, 900).copy;
+    Options o = locations;
+    o.resource = resource;
+    const std::string copy = complete(o).empty() ? progress_of_copy(o) : "";
     if (!copy.empty()) show_progress(resource + ": " + copy);
   };
   return {};
