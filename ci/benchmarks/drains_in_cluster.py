@@ -69,6 +69,8 @@ def by_xvm_and_virsh(run: Run, runs: int) -> tuple[Times, Times]:
         virsh[UNDRAIN].append(time_virsh(run, target, source, bare))
         virsh[MIGRATE].append(time_virsh(run, source, target, bare[:1]))
         time_virsh(run, target, source, bare[:1])
+    for name in bare:
+        run.lab.on(source, "virsh", "-q", "destroy", name)
     # Sweeps follow our migrations for minutes. They count against us, and virsh has had none.
     for _ in range(runs):
         ours[MIGRATE].append(time_command(run, source, "xvm", "migrate", guest, target))

@@ -162,19 +162,18 @@ std::string libvirt_uri_of(const std::string& node, const std::string& state_fol
   return is_self ? default_uri() : uri_for_node(pacemaker::peer_address(default_uri()), node);
 }
 
-std::vector<std::string> unprotected_guests_on(const std::string& node, const Schedule& cluster,
-                                               const std::string& state_folder) {
-  if (!cluster.status.is_member(node)) return {};
-  const auto ask = [node, cluster, uri = libvirt_uri_of(node, state_folder)] {
-    std::vector<std::string> names;
-    const NodeGuests there = with_resources(
-        all_guests(uri, *make_hypervisor(uri, uri != default_uri())).guests, node, cluster);
-    for (const GuestOnNode& one : there.guests) {
-      if (one.resource.empty() && there.unidentified.empty()) names.push_back(one.guest.name);
-    }
-    return names;
+NodeGuests guests_on(const std::string& node, const Schedule& cluster,
+                     const std::string& state_folder) {
+  const std::string uri = libvirt_uri_of(node, state_folder);
+  if (uri.empty()) return {node};
+  const auto ask = [node, cluster, uri] {
+    GuestListing listing = all_guests(uri, *make_hypervisor(uri, uri != default_uri()));
+    NodeGuests there = with_resources(std::move(listing.guests), node, cluster);
+    there.is_complete = listing.is_complete;
+    return there;
   };
-  return answer_within(listing_timeout, ask).value_or(std::vector<std::string>{});
+  const auto timeout = cluster.status.is_member(node) ? listing_timeout : std::chrono::seconds(3);
+  return answer_within(timeout, ask).value_or(NodeGuests{.node = node, .is_complete = false});
 }
 
 FindStorageLosses storage_loss_finder(const std::string& state_folder) {

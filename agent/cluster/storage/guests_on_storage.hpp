@@ -57,9 +57,10 @@ std::vector<StorageLoss> losses_among(
 // The default address serves where no protected guest has told another. Empty: peer_uri is none.
 std::string libvirt_uri_of(const std::string& node, const std::string& state_folder);
 
-// Their names; none if the node does not answer, or has a resource that cannot be identified.
-std::vector<std::string> unprotected_guests_on(const std::string& node, const Schedule& cluster,
-                                               const std::string& state_folder);
+// A node that is no member has only a few seconds to answer. With peer_uri=none, other nodes count
+// as empty.
+NodeGuests guests_on(const std::string& node, const Schedule& cluster,
+                     const std::string& state_folder);
 
 // It asks only the nodes where storage would stop.
 FindStorageLosses storage_loss_finder(const std::string& state_folder);

@@ -2,6 +2,7 @@
 xvm_room(agent_survey
   SOURCES
     cluster_sight.cpp
+    failed_clones.cpp
     known_resources.cpp
     remarks.cpp
     survey.cpp
@@ -9,6 +10,7 @@ xvm_room(agent_survey
 xvm_test(agent_survey_test
   SOURCES
     cluster_sight_test.cpp
+    failed_clones_test.cpp
     known_resources_test.cpp
     remarks_test.cpp
     survey_test.cpp

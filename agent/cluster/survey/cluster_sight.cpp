@@ -8,6 +8,8 @@
 #include "agent/pacemaker/crm_mon.hpp"
 #include "agent/system/process/background_call.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <filesystem>
 #include <future>
@@ -130,6 +132,10 @@ const CrmStatus& CrmMon::status() {
       auto fencings = in_background([crm] { return crm.failed_fencings(); });
       failed_fencings_ = answer_by(fencings, until).value_or(std::vector<std::string>());
     }
+    pugi::xml_document cib;
+    if (may_have_failed_clones(status_) &&
+        cib.load_string(crm.cib().query("configuration").output.c_str()))
+      failed_clones_ = agent::failed_clones(status_, cib.document_element());
     const auto reports = answer_by(services, until);
     if (!reports || !reports->second.status) return;
     health_ = ClusterHealth(reports->second.all);
@@ -141,6 +147,30 @@ const CrmStatus& CrmMon::status() {
   return status_;
 }
 
+const std::vector<FailedClone>& CrmMon::failed_clones() {
+  (void)status();
+  return failed_clones_;
+}
+
+std::vector<ReportedFault> CrmMon::faults_of(const std::string& node, const std::string& guest) {
+  if (!status().is_member(node)) return {};
+  // What that service has reported may be long over.
+  std::vector<ReportedFault> faults =
+      without_service_.contains(node)
+          ? std::vector<ReportedFault>{{node::NodeFault::service,
+                                        "the service ha-xvm is not running, so nothing watches "
+                                        "that node's health: systemctl start ha-xvm"}}
+          : health_.faults_of(node, guest);
+  for (const FailedClone& one : failed_clones_) {
+    if (one.node != node || !one.guests.contains(guest)) continue;
+    faults.push_back({node::NodeFault::storage,
+                      fmt::format("the resource {} has failed there: correct the cause that "
+                                  "crm_mon -1 shows, then run xvm undrain {}",
+                                  one.resource, node)});
+  }
+  return faults;
+}
+
 ClusterSight CrmMon::sight_of(const Resource& resource) {
   ClusterSight sight = agent::sight_of(status(), resource);
   sight.is_dependency = marks_.dependencies.contains(resource.name);
@@ -150,14 +180,7 @@ ClusterSight CrmMon::sight_of(const Resource& resource) {
   sight.is_quorate = status_.is_quorate;
   sight.failed_fencings = failed_fencings_;
   for (const CrmNode& node : status_.nodes) {
-    if (!node.is_member()) continue;
-    // What that service has reported may be long over.
-    sight.faults[node.name] =
-        without_service_.contains(node.name)
-            ? std::vector<ReportedFault>{{node::NodeFault::service,
-                                          "the service ha-xvm is not running, so nothing watches "
-                                          "that node's health: systemctl start ha-xvm"}}
-            : health_.faults_of(node.name, resource.name);
+    if (node.is_member()) sight.faults[node.name] = faults_of(node.name, resource.name);
   }
   const jobs::Job job = marks_.job_of(resource.name);
   if (job.exists()) sight.job = to_text(job.state);

@@ -10,6 +10,7 @@
 #include "agent/cluster/controller/service_presence.hpp"
 #include "agent/cluster/node/cluster_health.hpp"
 #include "agent/cluster/node/marks.hpp"
+#include "agent/cluster/survey/failed_clones.hpp"
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/guest/driver/job.hpp"
 #include "agent/pacemaker/crm_mon.hpp"
@@ -65,6 +66,9 @@ class CrmMon {
         known_cib_(std::move(known.cib)) {}
   const CrmStatus& status();  // without nodes: no cluster answers
   ClusterSight sight_of(const Resource& resource);
+  // What that guest meets, or would meet, on that node. None if that is no member.
+  std::vector<ReportedFault> faults_of(const std::string& node, const std::string& guest);
+  const std::vector<FailedClone>& failed_clones();
 
  private:
   std::uint32_t bound_ms_;
@@ -74,6 +78,7 @@ class CrmMon {
   std::string known_cib_;
   Marks marks_;
   ClusterHealth health_;
+  std::vector<FailedClone> failed_clones_;
   std::set<std::string> without_service_;
   std::vector<std::string> failed_fencings_;
 };

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <optional>
 #include <sstream>
 
 namespace xvm::agent {
@@ -46,6 +47,11 @@ NamedVotes read_votes(const std::string& status) {
   return {std::move(all), std::move(names)};
 }
 
+bool is_address(const std::string& name) {
+  return name.find(':') != std::string::npos ||
+         name.find_first_not_of("0123456789.") == std::string::npos;
+}
+
 }  // namespace
 
 std::string ask_quorum(std::uint32_t bound_ms) {
@@ -63,11 +69,33 @@ std::vector<std::string> nodes_that_quorum_needs(const std::string& quorumtool_s
   return needed;
 }
 
-bool quorum_may_need(const std::string& quorumtool_status, const std::string& node) {
-  return std::ranges::any_of(nodes_that_quorum_needs(quorumtool_status), [&](const auto& name) {
-    return same_node(name, node) || name.find(':') != std::string::npos ||
-           name.find_first_not_of("0123456789.") == std::string::npos;
-  });
+bool quorum_may_need(const std::string& quorumtool_status, const std::string& node,
+                     const std::vector<std::string>& gone) {
+  NamedVotes all = read_votes(quorumtool_status);
+  long lost = 0;
+  bool loses_first = false;
+  // The member of that name, or else the address with the most votes.
+  const auto remove = [&](const std::string& name) {
+    std::optional<std::size_t> found;
+    for (std::size_t i = 0; i < all.names.size(); ++i) {
+      if (same_node(all.names[i], name)) {
+        found = i;
+        break;
+      }
+      if (is_address(all.names[i]) && (!found || all.votes.members[i] > all.votes.members[*found]))
+        found = i;
+    }
+    if (!found) return false;
+    loses_first |= *found == 0 || is_address(all.names.front());
+    lost += all.votes.members[*found];
+    all.names[*found] = "-";
+    return true;
+  };
+  if (!remove(node)) return false;
+  for (const std::string& other : gone) (void)remove(other);
+  // By default the half with the lowest node ID goes on.
+  return all.votes.total - lost < all.votes.quorum &&
+         (loses_first || !all.votes.is_tie_without(lost));
 }
 
 node::Votes votes_in(const std::string& quorumtool_status) {

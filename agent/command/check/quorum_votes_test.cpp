@@ -21,6 +21,19 @@ TEST(Quorum, NeedsANodeWhenNoVoteIsToSpare) {
               ElementsAre("n1", "n2"));
 }
 
+TEST(Quorum, MayNeedANodeOnceOthersAreGone) {
+  for (const char* members : {"Name\n 1 1 n1.lan\n 2 1 n2.lan\n 3 1 n3.lan\n",
+                              "Name\n 1 1 10.0.0.1\n 2 1 10.0.0.2\n 3 1 10.0.0.3\n"}) {
+    EXPECT_FALSE(quorum_may_need(votes(3, 3, 2, "Quorate", members), "n2"));
+    EXPECT_TRUE(quorum_may_need(votes(3, 3, 2, "Quorate", members), "n2", {"n1"}));
+  }
+  const std::string four =
+      votes(4, 4, 3, "AutoTieBreaker", "Name\n 1 1 n1\n 2 1 n2\n 3 1 n3\n 4 1 n4\n");
+  EXPECT_FALSE(quorum_may_need(four, "n3", {"n4", "remote"}));
+  EXPECT_TRUE(quorum_may_need(four, "n3", {"n1"}));
+  EXPECT_FALSE(quorum_may_need(four, "remote", {"n1", "n2"}));
+}
+
 bool quorum_ends_without(const std::string& status, std::size_t members) {
   return node::quorum_ends_without(votes_in(status), members);
 }

@@ -22,6 +22,7 @@
 #include "agent/command/cli/commands/lifecycle.hpp"
 #include "agent/command/cli/commands/maintenance.hpp"
 #include "agent/command/cli/commands/migrate.hpp"
+#include "agent/command/cli/commands/nodes.hpp"
 #include "agent/command/cli/commands/plan.hpp"
 #include "agent/command/cli/commands/power.hpp"
 #include "agent/command/cli/commands/prepare_boot.hpp"
@@ -60,7 +61,7 @@ std::vector<Subcommand> add_all_commands(CLI::App& app, ServiceMain service) {
                          add_leave_command,      add_watch_command,    add_prepare_boot_command,
                          add_history_command,    add_examine_command,  add_rule_command,
                          add_set_command,        add_capacity_command, add_report_command,
-                         add_jobs_command,       add_guard_command}) {
+                         add_jobs_command,       add_nodes_command,    add_guard_command}) {
     all.push_back(add(app));
   }
   all.push_back(add_attend_command(app, service));

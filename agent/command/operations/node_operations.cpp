@@ -6,10 +6,12 @@
 #include "agent/pacemaker/resource_history.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/jobs/reboot.hpp"
+#include "model/jobs/reservation.hpp"
 
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <thread>
 
 namespace xvm::agent {
 namespace {
@@ -105,11 +107,15 @@ void warn_of_rebooted_dependents(ClusterOperation& operation, const DrainOrder& 
   }
 }
 
-void warn_of_unprotected(ClusterOperation& operation, const DrainOrder& drain) {
-  for (const std::string& guest : drain.unprotected(operation.snapshot().schedule())) {
-    operation.outcome.warnings.push_back(
-        fmt::format("guest {} is not protected, and stays on {}", guest, drain.node));
-  }
+// Returns those that the command has no consent for.
+std::vector<RebootObstacle> warn_of_obstacles(ClusterOperation& operation,
+                                              const DrainOrder& drain) {
+  std::vector<RebootObstacle> obstacles = drain.obstacles(operation.snapshot().schedule());
+  for (const RebootObstacle& one : obstacles) operation.outcome.warnings.push_back(one.text);
+  std::erase_if(obstacles, [&](const RebootObstacle& one) {
+    return one.yields_to_stop && drain.consent.stop;
+  });
+  return obstacles;
 }
 
 // That may be why the drain has not set the standby.
@@ -123,7 +129,7 @@ void warn_of_storage_loss(ClusterOperation& operation, const DrainOrder& drain) 
 }
 
 void report_drain(ClusterOperation& operation, const DrainOrder& drain, const LeavePlan& plan,
-                  const ResourceNames& guests) {
+                  const ResourceNames& guests, const std::vector<RebootObstacle>& obstacles) {
   const std::string& node = drain.node;
   const ResourceNames left = resources_on(operation.cluster(), node);
   for (const LeavingGuest& guest : plan.guests) {
@@ -172,11 +178,14 @@ void report_drain(ClusterOperation& operation, const DrainOrder& drain, const Le
     operation.outcome.summary = node + " was taken out of standby meanwhile: NOT safe to reboot.";
     return;
   }
-  if (left.empty() && drain.costs_quorum) {
+  if (left.empty() && !obstacles.empty()) {
     operation.outcome.needs_attention = true;
-    operation.outcome.summary =
-        node +
-        " runs no cluster resource, but is NOT safe to reboot until quorum no longer needs it.";
+    operation.outcome.summary = fmt::format(
+        "{0} runs no cluster resource, but is NOT safe to reboot. Correct the cause and repeat "
+        "xvm drain {0}, {1}or give up with xvm undrain {0}",
+        node,
+        std::ranges::all_of(obstacles, &RebootObstacle::yields_to_stop) ? "add --allow-stop, "
+                                                                        : "");
     return;
   }
   const bool reboot_may_help =
@@ -220,6 +229,51 @@ bool starts_resources_on(const ClusterOperation& operation, const std::string& n
                              });
 }
 
+// Pacemaker never tries a clone again on a node where its start has failed.
+void retry_failed_resources(ClusterOperation& operation, const std::string& node,
+                            const CrmClient& crm, const AskFitness& ask_fitness) {
+  if (operation.snapshot().text().find("fail-count-") == std::string::npos) return;
+  const ResourceNames failed = ask_fitness(node).failed_resources;
+  if (failed.empty()) return;
+  for (const std::string& resource : failed) (void)crm.within(30'000).clean_up(resource, node);
+  // It may fail again before anybody has seen the failure gone.
+  const Deadline is_cleared_by = in_seconds(5);
+  (void)operation.follow(
+      {}, [&] { return has_passed(is_cleared_by) || ask_fitness(node).failed_resources.empty(); });
+  (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
+}
+
+// The node's service needs a moment to see that a fault is over, such as missing storage.
+std::vector<std::string> lasting_faults(const std::string& node, const AskFitness& ask_fitness) {
+  for (const Deadline until = in_seconds(20);;
+       std::this_thread::sleep_for(std::chrono::seconds(2))) {
+    NodeFitness fitness = ask_fitness(node);
+    if (fitness.faults.empty() || !fitness.failed_resources.empty() || has_passed(until))
+      return std::move(fitness.faults);
+  }
+}
+
+// The undrain has removed their marks. Returns why they were not restored.
+std::string remember_as_drained(ClusterOperation& operation, const ResourceNames& guests,
+                                const std::string& node, const CrmClient& crm) {
+  const auto plan = [&]() -> NextCib {
+    if (!operation.read()) return {.refusal = operation.outcome.error};
+    const CibSnapshot& s = operation.snapshot();
+    jobs::Configuration next = s.configuration;
+    for (const std::string& guest : guests) {
+      const auto r = s.find(guest);
+      if (r && operation.node_of(guest) != node && next.resources[*r].drained_from == jobs::no_node)
+        next.resources[*r].drained_from = s.node_called(node);
+    }
+    if (next != s.configuration && !takes_change(s)) return {.waits_for = "Pacemaker is busy"};
+    return s.change_to(next);
+  };
+  return change_cib(crm.within(30'000), plan, [until = in_seconds(60)] {
+    std::this_thread::sleep_for(std::chrono::milliseconds(500));
+    return !has_passed(until);
+  });
+}
+
 // The name of the wrong node must not look like success.
 std::string end_of_standby(const CrmStatus& before, const std::string& node) {
   std::vector<std::string> in_standby;
@@ -255,9 +309,6 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   if (!order.is_dry_run && !order.does_not_wait && operation.read())
     operation.settle(unless_slow(operation));
   if (!operation.outcome.error.empty()) return operation.outcome;
-  if (drain.costs_quorum)
-    operation.outcome.warnings.push_back("without " + node +
-                                         " the cluster loses quorum, and may stop all guests");
   LeavePlan plan;
   const auto review = [&]() -> std::string {
     if (!drain.can_describe()) return "cannot predict what happens to that resource";
@@ -276,7 +327,7 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     if (operation.job_of(guest.resource).shuts_down()) guests.push_back(guest.resource);
   }
   if (!operation.outcome.error.empty()) return operation.outcome;
-  if (!waits) warn_of_unprotected(operation, drain);
+  if (!waits) (void)warn_of_obstacles(operation, drain);
   if (order.is_dry_run) return operation.outcome;
   ResourceNames leaving;
   for (const LeavingGuest& guest : plan.guests) {
@@ -301,9 +352,9 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
     operation.settle(guests);
     if (!operation.outcome.error.empty() || is_idle()) break;
   }
-  warn_of_unprotected(operation, drain);
+  const std::vector<RebootObstacle> obstacles = warn_of_obstacles(operation, drain);
   warn_of_storage_loss(operation, drain);
-  report_drain(operation, drain, plan, guests);
+  report_drain(operation, drain, plan, guests, obstacles);
   if (drain.consent.reboot) warn_of_rebooted_dependents(operation, drain, leaving);
   return operation.outcome;
 }
@@ -328,7 +379,8 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
   return operation.outcome.error;
 }
 
-Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order) {
+Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order,
+                     const AskFitness& ask_fitness) {
   ClusterOperation operation(order);
   // First of all, or this would wait for the drain's migrations.
   (void)operation.apply({.command = jobs::Command::cancel_drain}, {}, node);
@@ -346,14 +398,17 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   if (!operation.read()) return operation.outcome;
   const std::string summary = was_draining ? node + " is no longer being drained."
                                            : end_of_standby(operation.cluster(), node);
-  if (!order.is_dry_run && operation.cluster().is_member(node))
+  if (!order.is_dry_run && operation.cluster().is_member(node)) {
     (void)order.crm.clear_transient_standby(node);
+    if (!order.does_not_wait) retry_failed_resources(operation, node, order.crm, ask_fitness);
+  }
   const bool waits =
       operation.apply({.command = jobs::Command::undrain, .guests_stay = guests_stay}, {}, node);
   if (!operation.outcome.error.empty()) return operation.outcome;
   const ResourceNames away = operation.planned_guests();
+  ResourceNames sent_away = away;
   for (const jobs::Resource r : operation.plan().staying) {
-    const std::string resource = operation.snapshot().id_of(r);
+    const std::string resource = sent_away.emplace_back(operation.snapshot().id_of(r));
     if (const CibSnapshot& s = operation.snapshot(); s.is_worse_for(r, s.node_called(node))) {
       operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
                                                        resource, node,
@@ -382,6 +437,17 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   operation.settle(unless_slow(operation));
   if (operation.outcome.error.empty())
     (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
+  const bool is_known = operation.outcome.error.empty() && operation.cluster().is_member(node);
+  const auto faults = is_known ? lasting_faults(node, ask_fitness) : std::vector<std::string>();
+  if (!faults.empty()) {
+    if (std::string why = remember_as_drained(operation, sent_away, node, order.crm); !why.empty())
+      operation.outcome.warnings.push_back("its guests will not return by themselves: " + why);
+    operation.outcome.planned.clear();
+    operation.outcome.summary = summary;
+    operation.outcome.error =
+        fmt::format("{} is NOT fit for guests: {}", node, fmt::join(faults, "; "));
+    return operation.outcome;
+  }
   for (const std::string& resource : away) {
     if (operation.node_of(resource) == node) {
       operation.report(resource);
@@ -390,7 +456,7 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
           resource, fmt::format("it has not returned; try xvm migrate {} {}", resource, node));
     }
   }
-  operation.outcome.summary = summary;
+  operation.outcome.summary = summary + (is_known ? " It is fit for guests." : "");
   return operation.outcome;
 }
 

@@ -14,12 +14,11 @@ using DescribeDrain = std::function<LeavePlan(const Schedule& goal)>;
 struct DrainOrder {
   std::string node{};
   node::Consent consent{};
-  bool costs_quorum = false;  // a reboot of the node
   std::function<bool()> can_describe = [] { return true; };
   DescribeDrain describe = [](const Schedule&) { return LeavePlan{}; };
-  // The guests on the node that are no resource.
-  std::function<std::vector<std::string>(const Schedule& now)> unprotected = [](const Schedule&) {
-    return std::vector<std::string>{};
+  // Apart from the resources that Pacemaker has on the node.
+  std::function<std::vector<RebootObstacle>(const Schedule& now)> obstacles = [](const Schedule&) {
+    return std::vector<RebootObstacle>{};
   };
   // Whether the agent has booted the guest since the drain began.
   std::function<bool(const std::string& resource)> has_booted = [](const std::string&) {
@@ -34,6 +33,11 @@ std::string plan_drain(const std::string& node, const DescribeDrain& describe, L
 Outcome drain_node(const DrainOrder& drain, const OperationOrder& order);
 // Before Pacemaker is stopped on that node, which is this one. Returns what went wrong.
 std::string drain_before_shutdown(const std::string& node, const OperationOrder& order);
-Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order);
+
+using AskFitness = std::function<NodeFitness(const std::string& node)>;
+// Fails if the node is not fit for guests. They are then remembered for the next undrain.
+Outcome undrain_node(
+    const std::string& node, bool guests_stay, const OperationOrder& order,
+    const AskFitness& ask_fitness = [](const std::string&) { return NodeFitness{}; });
 
 }  // namespace xvm::agent

@@ -237,8 +237,27 @@ TEST_F(NodeOperation, CallsNoNodeSafeToRebootThatHasAGuestOrThatQuorumNeeds) {
               testing::AllOf(HasSubstr("NOT safe"), Not(HasSubstr("--allow-reboot"))));
   cluster.set_managed("true");
   cluster.run("./happen -S");
-  drain.costs_quorum = true;
-  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr("NOT safe to reboot until quorum"));
+  std::vector<RebootObstacle> obstacles{{"build is not protected", true}};
+  drain.obstacles = [&](const Schedule&) { return obstacles; };
+  EXPECT_THAT(drain_node(drain, order).summary,
+              testing::AllOf(HasSubstr("NOT safe"), HasSubstr("--allow-stop")));
+  drain.consent.stop = true;
+  EXPECT_THAT(drain_node(drain, order).summary, HasSubstr(": safe to reboot"));
+  obstacles.push_back({"no quorum without it"});
+  const Outcome outcome = drain_node(drain, order);
+  EXPECT_THAT(to_text(outcome), testing::AllOf(HasSubstr("NOT safe"), HasSubstr("no quorum")));
+  EXPECT_TRUE(outcome.needs_attention);
+}
+
+TEST_F(NodeOperation, FailsForAnUnfitNodeAndBringsItsGuestsBackWhenRepeated) {
+  ASSERT_EQ(drain_node(drain_of_n1(Leaving::moves), order).error, "");
+  cluster.run("./crm_resource -r web-rs --ban --node n1");
+  const auto unfit = [](const std::string&) { return NodeFitness{{"images"}, {"no images"}}; };
+  EXPECT_EQ(undrain_node("n1", false, order, unfit).error, "n1 is NOT fit for guests: no images");
+  cluster.run("./crm_resource -r web-rs --meta -p resource-stickiness -v 1000");
+  cluster.run("./crm_resource -r web-rs --clear --node n1");
+  EXPECT_THAT(to_text(undrain_node("n1", false, order)),
+              testing::AllOf(HasSubstr("web-rs: running on n1"), HasSubstr("It is fit")));
 }
 
 }  // namespace

@@ -35,6 +35,16 @@ struct Outcome {
   std::vector<std::string> power_cut{};  // the guests that were destroyed, and not shut down
 };
 
+struct RebootObstacle {
+  std::string text{};
+  bool yields_to_stop = false;  // --allow-stop accepts it
+};
+
+struct NodeFitness {
+  std::vector<std::string> failed_resources{};  // that guests need there
+  std::vector<std::string> faults{};            // in words, these too
+};
+
 // Without the error.
 std::string to_text(const Outcome& outcome);
 

@@ -65,6 +65,28 @@ groups:
         annotations:
           summary: "the hypervisor on {{ $labels.node }} is unreachable from some nodes"
 
+      - alert: NodeHasFault
+        expr: max by (node, fault) (xvm_node_fault) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.node }} has a fault ({{ $labels.fault }}): run xvm nodes"
+
+      - alert: StorageIsInTrouble
+        expr: max by (resource, node, reason) (xvm_storage_trouble) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "storage of {{ $labels.resource }} on {{ $labels.node }}: {{ $labels.reason }}"
+
+      # Whatever else makes `xvm status` exit with 3.
+      - alert: GuestNeedsAttention
+        expr: max by (resource) (xvm_guest_remarks) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.resource }} needs attention: run xvm status {{ $labels.resource }}"
+
       - alert: MetricsAreOld
         expr: time() - xvm_metrics_timestamp_seconds > 300
         labels: {severity: warning}

@@ -295,7 +295,7 @@ bool may_include(const std::string& path, const std::string& header) {
       "guest/driver guest/control cluster/gds cluster/ocf cluster/rehearsal cluster/node "
       "cluster/controller cluster/placement cluster/survey cluster/access cluster/storage "
       "cluster/report resource service command/host command/status command/certificates "
-      "command/check command/operations command/lifecycle command/cli",
+      "command/check command/operations command/nodes command/lifecycle command/cli",
       ' ');
   static const std::vector<std::vector<std::string>> siblings{{"pacemaker", "hypervisor"},
                                                               {"resource", "service", "command"}};

@@ -22,6 +22,7 @@ xvm_room(agent_cli_commands
     lifecycle.cpp
     maintenance.cpp
     migrate.cpp
+    nodes.cpp
     operation_options.cpp
     plan.cpp
     power.cpp
@@ -38,4 +39,4 @@ xvm_room(agent_cli_commands
     template.cpp
     trace.cpp
     watch.cpp
-  LINKS xvm_agent_check xvm_agent_lifecycle xvm_agent_report xvm_command_line)
+  LINKS xvm_agent_lifecycle xvm_agent_nodes xvm_agent_report xvm_command_line)

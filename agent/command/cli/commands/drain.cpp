@@ -1,10 +1,10 @@
 #include "agent/command/cli/commands/drain.hpp"
 
 #include "agent/cluster/storage/guests_on_storage.hpp"
-#include "agent/command/check/quorum_votes.hpp"
 #include "agent/command/check/service_inquiry.hpp"
 #include "agent/command/cli/commands/operation_options.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/nodes/node_survey.hpp"
 #include "agent/command/operations/leave_outlook.hpp"
 #include "agent/command/operations/node_operations.hpp"
 #include "agent/command/operations/switch_over.hpp"
@@ -76,15 +76,14 @@ Outcome drain(DrainRequest& request) {
                                                 : std::optional(prepare_resource(*options));
   };
   DrainOrder order{.node = request.node, .consent = request.consent};
-  order.costs_quorum = quorum_may_need(ask_quorum(5'000), request.node);
   order.can_describe = [&] { return !wanted.get().has_unusable; };
   order.describe = [&](const Schedule& goal) {
     LeavePlan plan = describe_leaving(request.node, wanted.get().usable, &goal, 10'000);
     if (!request.operation.as_json) print_drain_plan(request, plan);
     return plan;
   };
-  order.unprotected = [&](const Schedule& now) {
-    return unprotected_guests_on(request.node, now, request.operation.locations.state_folder);
+  order.obstacles = [&](const Schedule& now) {
+    return ask_reboot_obstacles(request.node, now, request.operation.locations.state_folder);
   };
   order.has_booted = [&, began = wall_time_text()](const std::string& resource) {
     const auto p = prepared(resource);
@@ -119,7 +118,8 @@ Subcommand add_undrain_command(CLI::App& app) {
   auto request = std::make_shared<DrainRequest>();
   CLI::App* command = add_command(
       app, "undrain",
-      "End a node's standby, and live-migrate back the guests that xvm drain sent away.",
+      "End a node's standby, and live-migrate back the guests that xvm drain sent away. Fails\n"
+      "if the node is not fit for them; repeat it after the repair.",
       "xvm undrain node1");
   add_node_option(*command, request->node);
   command->add_flag("--stay", request->guests_stay, "Leave those guests where they are");
@@ -129,7 +129,7 @@ Subcommand add_undrain_command(CLI::App& app) {
             const std::string wrong = prepare_operation(request->operation, none);
             return report(request->operation,
                           wrong.empty() ? undrain_node(request->node, request->guests_stay,
-                                                       request->operation.order)
+                                                       request->operation.order, ask_fitness)
                                         : Outcome{.error = wrong});
           }};
 }
