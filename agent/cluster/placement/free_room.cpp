@@ -1,5 +1,7 @@
 #include "agent/cluster/placement/free_room.hpp"
 
+#include "agent/cluster/placement/placement_text.hpp"
+#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/lost_node.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
@@ -15,8 +17,11 @@ namespace xvm::agent {
 using placement::Places;
 
 FreeRoom::FreeRoom(pugi::xml_node configuration)
-    : capacity_(pacemaker::read_capacity(configuration)),
-      rules_(pacemaker::read_rules(configuration)) {}
+    : capacity_(pacemaker::read_capacity(configuration)) {
+  const RuleMembers members(configuration);
+  for (const placement::Rule& rule : pacemaker::read_rules(configuration))
+    std::ranges::move(members.expand(rule), std::back_inserter(rules_));
+}
 
 std::set<std::string> FreeRoom::usable_nodes(const std::string& resource, const CrmStatus& status,
                                              const Places& places) const {
@@ -69,11 +74,20 @@ std::vector<std::string> FreeRoom::waiting(const Schedule& schedule) const {
 
 std::string FreeRoom::rule_against(const std::string& resource, const std::string& node,
                                    const Schedule& schedule) const {
-  for (const placement::Rule& rule : rules_) {
-    if (rule.resource == resource && forbids(rule, node, schedule.places_afterwards()))
-      return pacemaker::describe(rule);
-  }
-  return {};
+  const Places places = schedule.places_afterwards();
+  const auto is_against = [&](const placement::Rule& rule) {
+    return rule.resource == resource && forbids(rule, node, places);
+  };
+  // No other preference outweighs that one.
+  const auto keeps_it = [&](const placement::Rule& rule) {
+    return rule.resource == resource && rule.kind == placement::RuleKind::prefer &&
+           rule.is_mandatory && std::ranges::count(rule.nodes, node) == 0 &&
+           is_met(rule, places) == true;
+  };
+  auto found = std::ranges::find_if(rules_, is_against);
+  if (found == rules_.end()) found = std::ranges::find_if(rules_, keeps_it);
+  return found == rules_.end() ? ""
+                               : fmt::format("{} ({})", pacemaker::describe(*found), found->id);
 }
 
 std::string FreeRoom::node_despite_rules(const std::string& resource,

@@ -1,6 +1,7 @@
 #include "agent/cluster/placement/placement_text.hpp"
 
 #include "agent/cluster/placement/free_room.hpp"
+#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/rules.hpp"
 
@@ -30,16 +31,15 @@ std::vector<std::string> reasons_for_place(const std::string& resource,
                                            pugi::xml_node configuration, const CrmStatus& status) {
   std::vector<std::string> reasons;
   const placement::Places places = status.places();
-  const std::vector<std::string> names = status.with_groups(resource);
+  const RuleMembers members(configuration);
   for (const placement::Rule& rule : pacemaker::read_rules(configuration)) {
     if (rule.kind == RuleKind::after && rule.is_mandatory && rule.resource == resource &&
         status.resource(rule.partner) != nullptr && !places.contains(rule.partner))
       reasons.push_back(pacemaker::describe(rule) + ", which is off");
-    if (rule.kind == RuleKind::after ||
-        std::ranges::none_of(names, [&](const std::string& id) { return rule.is_about(id); }))
+    if (rule.kind == RuleKind::after || std::ranges::count(members.bound_by(rule), resource) == 0)
       continue;
-    reasons.push_back(pacemaker::describe(rule) +
-                      (is_met(rule, places) == false ? " (not met)" : ""));
+    reasons.push_back(members.describe(rule) +
+                      (members.is_met(rule, places) == false ? " (not met)" : ""));
   }
   const std::vector<std::string> active = status.active_on(resource);
   if (active.size() != 1) return reasons;

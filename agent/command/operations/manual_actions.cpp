@@ -110,6 +110,9 @@ HandEnd run_method(Options o, Method method, std::int64_t budget_ms = 300'000) {
   o.quiet = true;
   ask_pacemaker(o, budget_ms);
   const CallResult called = call_method(o, o.adopts ? JobsBetween(adoption_jobs) : JobsBetween());
+  const bool is_identified = called.resource && !called.resource->key.uuid.empty();
+  if (method == Method::stop && called.nothing_is_here && !is_identified)
+    return {all_is_well, o.resource + ": it does not run on this node\n"};
   if (!called.errors.empty()) {
     return refuse(fmt::format("{}; nothing was done", fmt::join(called.errors, "\n")));
   }

@@ -2,6 +2,7 @@
 
 #include "agent/cluster/placement/free_room.hpp"
 #include "agent/cluster/placement/placement_text.hpp"
+#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/dependencies.hpp"
@@ -200,14 +201,18 @@ Checked<std::vector<ListedRule>, std::string> find_rules(const CrmClient& crm,
   pugi::xml_document cib;
   if (!now.trouble.empty() || !pacemaker::load_cib(cib, now.cib)) return now.trouble;
   const placement::Places places = now.status.places();
+  const RuleMembers members(pacemaker::configuration_of(cib));
   std::vector<ListedRule> all;
   for (const Rule& rule : pacemaker::read_rules(pacemaker::configuration_of(cib))) {
-    const auto is_named = [&](const std::string& guest) { return rule.is_about(guest); };
+    const std::vector<std::string> bound = members.bound_by(rule);
+    const auto is_named = [&](const std::string& guest) {
+      return rule.is_about(guest) || std::ranges::count(bound, guest) > 0;
+    };
     if (!guests.empty() && std::ranges::none_of(guests, is_named)) continue;
     std::vector<std::string> resources{rule.resource, rule.partner};
     std::erase(resources, "");
     all.push_back({rule.id, rule.kind, rule.is_mandatory, resources, rule.nodes,
-                   is_met(rule, places), pacemaker::describe(rule)});
+                   members.is_met(rule, places), members.describe(rule), bound});
   }
   return all;
 }

@@ -13,6 +13,7 @@ struct ListedRule {
   std::vector<std::string> nodes{};
   std::optional<bool> is_met{};
   std::string text{};
+  std::vector<std::string> members{};  // `resources`, with tags, groups and templates resolved
 };
 
 // Those about one of these guests; without any, all.
@@ -50,5 +51,6 @@ struct xvm::json::Shape<xvm::agent::ListedRule> {
                                      Field{"resources"sv, &T::resources},
                                      Field{"nodes"sv, &T::nodes},
                                      Field{"met"sv, &T::is_met},
-                                     Field{"text"sv, &T::text}};
+                                     Field{"text"sv, &T::text},
+                                     Field{"members"sv, &T::members}};
 };

@@ -230,8 +230,7 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
   if (why.empty()) {
     return {.error = fmt::format(
                 "{0} {1}, not on {2}: see xvm explain {0} on its node. If no migration has failed, "
-                "a constraint, a fail count or the node's capacity prevents that; see crm_simulate "
-                "--live-check --show-scores",
+                "the reason is among those that it lists under \"placement\"",
                 name, where, order.target)};
   }
   if (now.size() == 1 && !was_rebooted) {

@@ -487,6 +487,8 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
       note_first_look(p.state->folder());
       (void)await_guest(p);
     }
+    // A stop has nothing to do for a guest that is not here, whichever that is.
+    if (o.method == Method::stop && result.nothing_is_here && !is_known) return result;
     leave_refusal(o, p, refusal, time, found.silence);
     tell_refusal(o, p, refusal, time);
     return result;
