@@ -5,6 +5,7 @@ xvm_room(agent_service
     health_monitor.cpp
     history_keeper.cpp
     libvirt_monitor.cpp
+    loose_ports.cpp
     memory_reporter.cpp
     node_attributes.cpp
     node_requests.cpp
@@ -18,6 +19,7 @@ xvm_room(agent_service
 xvm_test(agent_service_test PARTS 2
   SOURCES
     cluster_changes_test.cpp
+    loose_ports_test.cpp
     peer_link_test.cpp
     service_loop_test.cpp
     uplinks_test.cpp

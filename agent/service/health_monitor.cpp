@@ -7,6 +7,7 @@
 #include "agent/guest/storage/storage_report.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/service/libvirt_monitor.hpp"
+#include "agent/service/loose_ports.hpp"
 #include "agent/service/uplinks.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/process/background_call.hpp"
@@ -88,9 +89,10 @@ class HealthMonitor {
 
   void look() {
     look_at_state_directory();
-    if (changes_.happened()) {
+    if (changes_.happened() || !loose_.empty()) {
       uplinks_ = read_uplinks(uplinks_);
       networks_ = networks_in_use();
+      attach_loose_ports();
     }
     std::set<std::string> uuids;
     for (const auto& [uuid, guest] : state_.guests) {
@@ -105,6 +107,22 @@ class HealthMonitor {
   }
 
  private:
+  // Only those that the last look found too: libvirt may be moving a port to another bridge.
+  void attach_loose_ports() {
+    const std::vector<LoosePort> before = std::exchange(loose_, find_loose_ports());
+    std::erase_if(loose_, [&](const LoosePort& one) { return !state_.guests.contains(one.uuid); });
+    stranded_.clear();
+    for (const LoosePort& one : loose_) {
+      if (std::ranges::count(before, one) == 0) continue;
+      if (!one.is_plain || !attach_to_bridge(one)) {
+        stranded_.push_back(one);
+        continue;
+      }
+      tell_(fmt::format("{}: its port {} had left the bridge {}, and was put back",
+                        state_.guests[one.uuid].resource, one.port, one.bridge));
+    }
+  }
+
   void look_at_state_directory() {
     if (!reading_.valid()) {
       reading_ = in_background(
@@ -133,6 +151,16 @@ class HealthMonitor {
     }
     if (!state_.error.empty())
       all.push_back({NodeFault::state_directory, state_.error + "; repair that file system"});
+    for (const LoosePort& one : stranded_) {
+      const auto guest = state_.guests.find(one.uuid);
+      if (guest == state_.guests.end()) continue;
+      all.push_back(
+          {NodeFault::uplink,
+           fmt::format("the port {} of {} has left the bridge {}: restore that bridge, or "
+                       "migrate the guest",
+                       one.port, guest->second.resource, one.bridge),
+           guest->second.resource});
+    }
     for (const auto& [uuid, seconds] : libvirt.frozen) {
       const std::string& resource = state_.guests[uuid].resource;
       // Its storage is the first cause, and a restart would not help.
@@ -176,6 +204,10 @@ class HealthMonitor {
     } else if (!networks.empty() && std::ranges::all_of(networks, is_down)) {
       now.type = EventType::cut_off;
       now.text = fmt::format("the uplink of {} was down", fmt::join(networks, " and "));
+    } else if (const auto ports = std::ranges::count(stranded_, uuid, &LoosePort::uuid);
+               ports > 0 && ports >= std::ssize(networks)) {
+      now.type = EventType::cut_off;
+      now.text = "its port had left its bridge";
     }
     const auto [noted, is_new] = noted_.try_emplace(uuid, EventType::recovered);
     if (std::exchange(noted->second, now.type) != now.type || (is_new && published_.empty()))
@@ -202,6 +234,8 @@ class HealthMonitor {
   std::int64_t reading_s_ = 0;
   LinkChanges changes_;
   Uplinks uplinks_;
+  std::vector<LoosePort> loose_;
+  std::vector<LoosePort> stranded_;                        // those that cannot be put back
   std::map<std::string, std::set<std::string>> networks_;  // by UUID
   // By resource: when it last ran here, and on which networks.
   std::map<std::string, std::pair<std::int64_t, std::set<std::string>>> users_;

@@ -128,26 +128,32 @@ Uplinks read_uplinks(const Uplinks& before, const std::string& root, const LinkD
   return all;
 }
 
-std::map<std::string, std::set<std::string>> networks_in_use(const std::string& root) {
-  std::map<std::string, std::set<std::string>> all;
+void for_each_active_domain(const std::string& root,
+                            const std::function<void(pugi::xml_node)>& visit) {
   for (const char* directory : active_domains) {
     for (const std::filesystem::path& file : entries_in(root + directory)) {
       pugi::xml_document status;
-      if (file.extension() != ".xml" || !status.load_file(file.c_str())) continue;
-      const pugi::xml_node domain = status.child("domstatus").child("domain");
-      std::set<std::string>& networks = all[domain.child_value("uuid")];
-      for (const auto& card : domain.select_nodes("devices/interface[not(link/@state='down')]")) {
-        // The bridge of one libvirt network may have another name on each node.
-        for (const auto& [attribute, kind] :
-             {std::pair("network", "network "), {"bridge", "bridge "}, {"dev", "interface "}}) {
-          const pugi::xml_attribute name = card.node().child("source").attribute(attribute);
-          if (!name) continue;
-          networks.insert(std::string(kind) + name.value());
-          break;
-        }
-      }
+      if (file.extension() == ".xml" && status.load_file(file.c_str()))
+        visit(status.child("domstatus").child("domain"));
     }
   }
+}
+
+std::map<std::string, std::set<std::string>> networks_in_use(const std::string& root) {
+  std::map<std::string, std::set<std::string>> all;
+  for_each_active_domain(root, [&](pugi::xml_node domain) {
+    std::set<std::string>& networks = all[domain.child_value("uuid")];
+    for (const auto& card : domain.select_nodes("devices/interface[not(link/@state='down')]")) {
+      // The bridge of one libvirt network may have another name on each node.
+      for (const auto& [attribute, kind] :
+           {std::pair("network", "network "), {"bridge", "bridge "}, {"dev", "interface "}}) {
+        const pugi::xml_attribute name = card.node().child("source").attribute(attribute);
+        if (!name) continue;
+        networks.insert(std::string(kind) + name.value());
+        break;
+      }
+    }
+  });
   return all;
 }
 

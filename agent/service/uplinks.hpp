@@ -5,6 +5,8 @@
 #include "agent/system/process/descriptor.hpp"
 #include "model/node/health.hpp"
 
+#include <pugixml.hpp>
+
 #include <functional>
 #include <map>
 #include <set>
@@ -22,6 +24,10 @@ using LinkDriver = std::function<std::string(const std::string& name)>;
 // A bridge that has lost its last port since `before` is down. `root` comes before all paths.
 Uplinks read_uplinks(const Uplinks& before, const std::string& root = {},
                      const LinkDriver& driver_of = driver_of_link);
+
+// With the <domain> of each of libvirt's status files.
+void for_each_active_domain(const std::string& root,
+                            const std::function<void(pugi::xml_node)>& visit);
 
 // By UUID: the networks of each running domain.
 std::map<std::string, std::set<std::string>> networks_in_use(const std::string& root = {});

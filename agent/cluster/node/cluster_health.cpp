@@ -96,7 +96,10 @@ node::FaultSet ClusterHealth::fault_set(const std::string& node,
   const HealthReport* report = report_of(reports_, node);
   if (report == nullptr) return 0;
   node::FaultSet faults = 0;
-  for (const ReportedFault& one : report->faults) faults |= as_set(one.fault);
+  for (const ReportedFault& one : report->faults) {
+    if (resource.empty() || one.resource.empty() || one.resource == resource)
+      faults |= as_set(one.fault);
+  }
   const std::vector<std::string>& networks = broken_networks_of(resource);
   for (unsigned i = 0; i < networks.size(); ++i) {
     if (uplink_on(node, networks[i]) != node::Uplink::up)

@@ -68,6 +68,23 @@ leaves_a_dead_uplink() {
   is_well
   is_home
 }
+has_port() { on "$1" ip -o link show master lan | grep vnet; }
+new_bridge() { on "$1" sh -ec 'ip link add name lan up type bridge; ip link set nic master lan'; }
+puts_a_port_back() {
+  on n1 ip link delete lan
+  new_bridge n1
+  within 15 has_port n1
+  is_well
+  is_kept_on n1
+}
+leaves_a_missing_bridge() {
+  on n1 ip link delete lan
+  within 60 is_kept_on n2
+  says 0 'its port had left its bridge' n1 history web
+  new_bridge n1
+  is_well
+  is_home
+}
 reports_the_node() {
   local began=$SECONDS
   on n2 mount --bind -o ro /var/lib/ha-xvm /var/lib/ha-xvm
@@ -142,6 +159,8 @@ check 'a guest on a bridge is protected' set_up
 check 'it stays while all uplinks are down' stays_if_all_are_cut_off
 check 'and with xvm-ignore-faults' can_be_switched_off
 check 'otherwise it leaves even a node that it prefers, which is no target' leaves_a_dead_uplink
+check 'its port is put back into a bridge that was made anew' puts_a_port_back
+check 'it leaves a node whose bridge is gone' leaves_a_missing_bridge
 check 'a read-only state directory and a stopped service are reported' reports_the_node
 check 'a frozen QEMU is reported, and counts as downtime' reports_a_frozen_qemu
 check 'the history names a watchdog' names_the_watchdog
