@@ -15,10 +15,10 @@ namespace xvm::agent {
 std::vector<LoosePort> find_loose_ports(const std::string& root) {
   std::vector<LoosePort> all;
   for_each_active_domain(root, [&](pugi::xml_node domain) {
-    // Open vSwitch has its own ports, and a macvtap or an unmanaged tap is in no bridge of ours.
+    // Open vSwitch keeps its ports itself, and a script may have put one anywhere.
     for (const pugi::xpath_node& found : domain.select_nodes(
              "devices/interface[@type='bridge' or @type='network'][not(.//virtualport)]"
-             "[not(link/@state='down')][target/@dev]")) {
+             "[not(script)][not(link/@state='down')][target/@dev]")) {
       const pugi::xml_node card = found.node();
       const LoosePort port{
           domain.child_value("uuid"), card.child("target").attribute("dev").value(),

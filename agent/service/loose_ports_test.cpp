@@ -12,7 +12,8 @@ namespace {
 using LoosePorts = RealFolder;
 
 TEST_F(LoosePorts, AreThoseOfALinuxBridgeThatHaveNoMaster) {
-  for (const char* directory : {"in/master", "out", "nat", "apart", "ovs", "unplugged", "macvtap"})
+  for (const char* directory :
+       {"in/master", "out", "nat", "apart", "ovs", "vif", "unplugged", "macvtap"})
     std::filesystem::create_directories(path_ + "/sys/class/net/" + directory);
   std::filesystem::create_directories(path_ + "/run/libvirt/qemu");
   put("run/libvirt/qemu/web.xml", R"(<domstatus><domain><uuid>1</uuid><devices>
@@ -26,6 +27,7 @@ TEST_F(LoosePorts, AreThoseOfALinuxBridgeThatHaveNoMaster) {
 <interface type='bridge'><source bridge='ovs0'/><target dev='ovs'/><virtualport/></interface>
 <interface type='bridge'><source bridge='br0'/><target dev='unplugged'/>
   <link state='down'/></interface>
+<interface type='bridge'><source bridge='br0'/><target dev='vif'/><script path='r'/></interface>
 <interface type='network'><source network='direct'/><target dev='macvtap'/></interface>
 </devices></domain></domstatus>)");
   EXPECT_THAT(find_loose_ports(path_),

@@ -36,11 +36,11 @@ std::string loss_of_quorum(const std::string& node, const CrmStatus& status,
   }
   if (!is_any_left || !quorum_may_need(votes, node, drained)) return {};
   if (quorum_may_need(votes, node))
-    return "without it the cluster loses quorum, and may stop all guests";
+    return "without " + node + " the cluster loses quorum, and may stop all guests";
   return fmt::format(
-      "without it and the drained {0} the cluster loses quorum, and may stop all guests: undrain "
+      "without {1} and the drained {0} the cluster loses quorum, and may stop all guests: undrain "
       "{0} first",
-      fmt::join(drained, ", "));
+      fmt::join(drained, ", "), node);
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ TEST_F(RebootSafety, NeedsNoQuorumOnceAllHostsAreDrained) {
 TEST_F(RebootSafety, NeedsQuorumBesideAHostThatIsDown) {
   cluster.status.nodes[0].online = false;
   quorum = votes(3, 2, 2, "Quorate", "Name\n 2 1 n2\n 3 1 n3\n");
-  EXPECT_THAT(obstacles(), ElementsAre(FieldsAre(HasSubstr("without it the cluster"), false)));
+  EXPECT_THAT(obstacles(), ElementsAre(FieldsAre(HasSubstr("without n2 the cluster"), false)));
 }
 
 TEST_F(RebootSafety, GoesByWhatTheHypervisorRuns) {

@@ -234,7 +234,9 @@ void retry_failed_resources(ClusterOperation& operation, const std::string& node
                             const CrmClient& crm, const AskFitness& ask_fitness) {
   if (operation.snapshot().text().find("fail-count-") == std::string::npos) return;
   const ResourceNames failed = ask_fitness(node).failed_resources;
-  if (failed.empty()) return;
+  // Like a change of the configuration, it would abort a transition in mid-migration.
+  if (failed.empty() || !operation.follow({}, [&] { return takes_change(operation.snapshot()); }))
+    return;
   for (const std::string& resource : failed) (void)crm.within(30'000).clean_up(resource, node);
   // It may fail again before anybody has seen the failure gone.
   const Deadline is_cleared_by = in_seconds(5);

@@ -267,7 +267,8 @@ waits_and_is_watched() {
   on n1 virsh destroy db
   within 120 is_rebooted db "${before#* }"
   same "$(boot web)" "${before% *}"
-  ends 0 'web was rebooted' n1 drain n1 --allow-reboot
+  ends 3 'web was rebooted' n1 drain n1 --allow-reboot
+  grep 'undrain n2 first' "$BASE/said"
   on n1 xvm undrain n2
   on n1 xvm undrain n1
   is_well
