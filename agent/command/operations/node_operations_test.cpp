@@ -185,9 +185,12 @@ TEST_F(NodeOperation, NamesTheLaterGuestsOfOneThatItHadToReboot) {
 TEST_F(NodeOperation, DoesNotClaimToEndAStandbyThatThereWasNot) {
   cluster.put_in_standby("n1");
   cluster.run("./happen -S");
-  EXPECT_EQ(undrain_node("n2", true, order).summary, "n2 was not in standby. In standby: n1.");
-  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 is no longer in standby.");
-  EXPECT_EQ(undrain_node("n1", true, order).summary, "n1 was not in standby.");
+  EXPECT_EQ(undrain_node("n2", true, order).summary,
+            "n2 was not in standby. In standby: n1. It is fit for guests.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary,
+            "n1 is no longer in standby. It is fit for guests.");
+  EXPECT_EQ(undrain_node("n1", true, order).summary,
+            "n1 was not in standby. It is fit for guests.");
 }
 
 TEST_F(NodeOperation, MakesAStandbyOutlastTheReboot) {

@@ -16,7 +16,7 @@ struct HelpLine {
 
 constexpr std::array help_lines{
     HelpLine{"Inspect", "status, jobs", "Show where guests run, problems, and work under way"},
-    HelpLine{"", "nodes, check", "Show the hosts; predict whether guests survive a loss"},
+    HelpLine{"", "nodes, check", "Show the hosts; predict if guests survive a failure"},
     HelpLine{"", "explain, history", "Tell what happened, why, and what to do"},
     HelpLine{"Guests", "protect, release", "Make libvirt guests highly available, or end that"},
     HelpLine{"", "start, stop", "Start or shut down guests (--all: on all nodes)"},
