@@ -29,9 +29,9 @@ std::string loss_of_quorum(const std::string& node, const CrmStatus& status,
   std::vector<std::string> drained;
   bool is_any_left = false;
   for (const CrmNode& other : status.nodes) {
-    if (other.name == node || !hosts.contains(other.name)) continue;
+    if (other.name == node || !other.is_member()) continue;
     const bool leaves = other.standby || other.shutdown || drains.contains(other.name);
-    if (leaves) drained.push_back(other.name);
+    if (leaves && hosts.contains(other.name)) drained.push_back(other.name);
     is_any_left |= !leaves || drains.contains(other.name);
   }
   if (!is_any_left || !quorum_may_need(votes, node, drained)) return {};

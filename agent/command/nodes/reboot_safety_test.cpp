@@ -55,6 +55,12 @@ TEST_F(RebootSafety, NeedsQuorumBesideAHostThatIsDown) {
   EXPECT_THAT(obstacles(), ElementsAre(FieldsAre(HasSubstr("without n2 the cluster"), false)));
 }
 
+TEST_F(RebootSafety, NeedsQuorumForANodeThatRunsOnlyOtherResources) {
+  cluster.status.nodes[2].online = false;
+  quorum = votes(3, 2, 2, "Quorate", "Name\n 1 1 n1\n 2 1 n2\n");
+  EXPECT_THAT(obstacles(5), ElementsAre(FieldsAre(HasSubstr("without n2 the cluster"), false)));
+}
+
 TEST_F(RebootSafety, GoesByWhatTheHypervisorRuns) {
   there.guests = {{{"www"}, "web", KnownPlace::elsewhere}, {{"sql"}, "db"}, {{"build"}}};
   EXPECT_THAT(obstacles(), ElementsAre(FieldsAre(HasSubstr("web runs on n2"), false),
