@@ -1,7 +1,7 @@
-xvm_room(text SOURCES foreign_text.cpp LINKS fmt::fmt)
+xvm_room(text SOURCES foreign_text.cpp typed_values.cpp LINKS fmt::fmt)
 find_package(CLI11 REQUIRED)
 xvm_room(command_line SOURCES command_line.cpp LINKS CLI11::CLI11)
-xvm_test(text_test SOURCES command_line_test.cpp foreign_text_test.cpp
+xvm_test(text_test SOURCES command_line_test.cpp foreign_text_test.cpp typed_values_test.cpp
   LINKS xvm_text xvm_command_line)
 
 xvm_fuzzed(xvm_text)

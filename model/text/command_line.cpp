@@ -32,6 +32,9 @@ Validator PositiveNumber() { return wrapped(::CLI::PositiveNumber); }
 Option* Option::required() { return real(inside_).required(), this; }
 Option* Option::check(const Validator& validator) { return validator.join(inside_), this; }
 Option* Option::check(const Check& check) { return real(inside_).check(check), this; }
+Option* Option::transform(const Transform& transform) {
+  return real(inside_).transform(::CLI::Validator(transform, "")), this;
+}
 Option* Option::capture_default_str() { return real(inside_).capture_default_str(), this; }
 Option* Option::needs(Option* other) { return real(inside_).needs(&real(other->inside_)), this; }
 Option* Option::excludes(Option* other) {

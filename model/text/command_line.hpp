@@ -36,6 +36,9 @@ class CallForVersion : public ParseError {
 // The complaint about a word; empty: it is right.
 using Check = std::function<std::string(const std::string& word)>;
 
+// The same, and it may replace the word. The checks see what it leaves.
+using Transform = std::function<std::string(std::string& word)>;
+
 struct Validator {
   std::function<void(void* option)> join;
 };
@@ -52,6 +55,7 @@ class Option {
   Option* required();
   Option* check(const Validator& validator);
   Option* check(const Check& check);
+  Option* transform(const Transform& transform);
   Option* capture_default_str();
   Option* needs(Option* other);
   Option* excludes(Option* other);

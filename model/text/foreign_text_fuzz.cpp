@@ -1,7 +1,8 @@
 // libFuzzer target: whatever the bytes are, they come back from JSON's letters, are shown as one
-// line of letters, and are shortened to what was asked for.
+// line of letters, and are shortened to what was asked for. As an amount, they are one or refused.
 #include "model/text/foreign_text.hpp"
 #include "model/text/testing/utf8.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <algorithm>
 #include <cstdint>
@@ -27,5 +28,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string cut = shortened(bytes, most);
   require(cut.size() <= most && (!is_utf8(bytes) || is_utf8(cut)));
   require(!shell_word(bytes).empty());
+  for (const Amount& amount : {parse_duration_ms(bytes), parse_size_mib(bytes)})
+    require(amount ? *amount <= 1'000'000'000'000'000 : is_utf8(amount.error()));
   return 0;
 }
