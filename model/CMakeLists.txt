@@ -36,6 +36,7 @@ xvm_room(model
     jobs/placement.cpp
     jobs/health_bans.cpp
     jobs/reboot.cpp
+    jobs/rebalance.cpp
     jobs/reconnection.cpp
     jobs/request.cpp
     jobs/reservation.cpp
@@ -43,6 +44,7 @@ xvm_room(model
     jobs/storage_guard.cpp
     jobs/submission.cpp
     jobs/supervision.cpp
+    placement/balance.cpp
     placement/capacity.cpp
     placement/fallback.cpp
     placement/overfill.cpp
@@ -97,6 +99,7 @@ xvm_test(model_definitions_test
 
 xvm_test(model_placement_test
   SOURCES
+    placement/balance_test.cpp
     placement/capacity_test.cpp
     placement/overfill_test.cpp
     placement/priority_test.cpp

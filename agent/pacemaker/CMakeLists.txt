@@ -28,6 +28,7 @@ xvm_room(agent_crm
     refusal_mark.cpp
     resource_history.cpp
     restart_mark.cpp
+    rule_members.cpp
     rules.cpp
     schedule.cpp
     schedule_cache.cpp

@@ -223,6 +223,16 @@ void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
   }
 }
 
+void erase_history(pugi::xml_node cib, const std::string& resource, const std::string& node) {
+  const std::string path = fmt::format(
+      "lrm/lrm_resources/lrm_resource[@id='{0}'] | "
+      "transient_attributes//nvpair[starts-with(@name, 'fail-count-{0}#')]",
+      resource);
+  const pugi::xml_node state = cib.child("status").find_child_by_attribute("uname", node.c_str());
+  for (const pugi::xpath_node& found : state.select_nodes(path.c_str()))
+    found.parent().remove_child(found.node());
+}
+
 void erase_failures(pugi::xml_node cib, const std::string& resource, const std::string& home,
                     const std::vector<std::string>& silent) {
   const std::string histories = path_of_histories(resource);

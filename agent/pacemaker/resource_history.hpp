@@ -75,4 +75,7 @@ void record_stops_on_left_nodes(pugi::xml_node cib, const CrmStatus& status,
 void erase_failures(pugi::xml_node cib, const std::string& resource, const std::string& home,
                     const std::vector<std::string>& silent = {});
 
+// In a copy, as crm_resource --cleanup does on one node. For a clone, `resource` is its primitive.
+void erase_history(pugi::xml_node cib, const std::string& resource, const std::string& node);
+
 }  // namespace xvm::agent::pacemaker

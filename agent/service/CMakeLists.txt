@@ -11,6 +11,7 @@ xvm_room(agent_service
     node_requests.cpp
     node_upkeep.cpp
     peer_link.cpp
+    problem_notices.cpp
     service.cpp
     service_loop.cpp
     unfinished_commands.cpp
@@ -21,6 +22,7 @@ xvm_test(agent_service_test PARTS 2
     cluster_changes_test.cpp
     loose_ports_test.cpp
     peer_link_test.cpp
+    problem_notices_test.cpp
     service_loop_test.cpp
     uplinks_test.cpp
   LINKS xvm_agent_service xvm_agent_host xvm_agent_ocf_program)

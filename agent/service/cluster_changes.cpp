@@ -1,7 +1,7 @@
 #include "agent/service/cluster_changes.hpp"
 
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/membership_attributes.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <pugixml.hpp>
 

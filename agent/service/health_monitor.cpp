@@ -29,6 +29,8 @@ constexpr auto health_every = std::chrono::seconds(3);
 constexpr std::int64_t publish_again_s = 60;
 // By then the guest's next node reports its networks.
 constexpr std::int64_t remember_user_s = 30;
+// By then a bridge is gone on purpose.
+constexpr std::int64_t remember_bridge_s = 86'400;
 
 HistoryRecord event_of(const WatchedGuest& guest, HistoryRecord record) {
   record.node = guest.node;
@@ -101,7 +103,7 @@ class HealthMonitor {
     const LibvirtHealth libvirt = libvirt_ ? libvirt_->look(uuids) : LibvirtHealth{};
     std::erase_if(noted_, [&](const auto& one) { return !uuids.contains(one.first); });
     for (const std::string& uuid : uuids) note_availability(uuid, libvirt);
-    if (state_.error.empty() && !unwritten_.empty())
+    if (!reading_.valid() && !unwritten_.empty())
       append_to_history(state_folder_, std::exchange(unwritten_, {}));
     publish({faults(libvirt), networks(uuids)});
   }
@@ -120,6 +122,27 @@ class HealthMonitor {
       }
       tell_(fmt::format("{}: its port {} had left the bridge {}, and was put back",
                         state_.guests[one.uuid].resource, one.port, one.bridge));
+    }
+  }
+
+  // A bridge that is gone remains a fault for a guest that has left. One that prefers this node
+  // would otherwise be sent back at once.
+  void add_port_faults(std::vector<ReportedFault>& all) {
+    std::erase_if(port_faults_, [](const auto& one) {
+      const auto& [port, since_s] = one.second;
+      return has_link(port.bridge) || uptime_s() - since_s > remember_bridge_s;
+    });
+    for (const LoosePort& one : stranded_) {
+      if (const auto guest = state_.guests.find(one.uuid); guest != state_.guests.end())
+        port_faults_[guest->second.resource] = {one, uptime_s()};
+    }
+    for (const auto& [resource, fault] : port_faults_) {
+      all.push_back(
+          {NodeFault::uplink,
+           fmt::format("the port {} of {} has left the bridge {}: restore that bridge, or "
+                       "migrate the guest",
+                       fault.first.port, resource, fault.first.bridge),
+           resource});
     }
   }
 
@@ -151,16 +174,7 @@ class HealthMonitor {
     }
     if (!state_.error.empty())
       all.push_back({NodeFault::state_directory, state_.error + "; repair that file system"});
-    for (const LoosePort& one : stranded_) {
-      const auto guest = state_.guests.find(one.uuid);
-      if (guest == state_.guests.end()) continue;
-      all.push_back(
-          {NodeFault::uplink,
-           fmt::format("the port {} of {} has left the bridge {}: restore that bridge, or "
-                       "migrate the guest",
-                       one.port, guest->second.resource, one.bridge),
-           guest->second.resource});
-    }
+    add_port_faults(all);
     for (const auto& [uuid, seconds] : libvirt.frozen) {
       const std::string& resource = state_.guests[uuid].resource;
       // Its storage is the first cause, and a restart would not help.
@@ -196,18 +210,25 @@ class HealthMonitor {
     const auto is_down = [this](const std::string& name) {
       return uplinks_.contains(name) && uplinks_[name] == node::Uplink::down;
     };
+    const auto is_hung = [&](const StorageTrouble& one) {
+      return one.reason == Reason::storage_unavailable &&
+             one.resource == state_.guests[uuid].resource;
+    };
     HistoryRecord now{.type = EventType::recovered, .at_ms = unix_time_ms()};
     if (const auto frozen = libvirt.frozen.find(uuid); frozen != libvirt.frozen.end()) {
       now.type = EventType::frozen;
       now.text = "its QEMU process did not answer";
       now.since_ms = now.at_ms - static_cast<std::uint64_t>(frozen->second) * 1'000;
-    } else if (!networks.empty() && std::ranges::all_of(networks, is_down)) {
+    } else if (std::ranges::any_of(state_.storage.troubles, is_hung)) {
       now.type = EventType::cut_off;
-      now.text = fmt::format("the uplink of {} was down", fmt::join(networks, " and "));
+      now.text = "its storage was unavailable";
     } else if (const auto ports = std::ranges::count(stranded_, uuid, &LoosePort::uuid);
                ports > 0 && ports >= std::ssize(networks)) {
       now.type = EventType::cut_off;
       now.text = "its port had left its bridge";
+    } else if (!networks.empty() && std::ranges::all_of(networks, is_down)) {
+      now.type = EventType::cut_off;
+      now.text = fmt::format("the uplink of {} was down", fmt::join(networks, " and "));
     }
     const auto [noted, is_new] = noted_.try_emplace(uuid, EventType::recovered);
     if (std::exchange(noted->second, now.type) != now.type || (is_new && published_.empty()))
@@ -235,12 +256,14 @@ class HealthMonitor {
   LinkChanges changes_;
   Uplinks uplinks_;
   std::vector<LoosePort> loose_;
-  std::vector<LoosePort> stranded_;                        // those that cannot be put back
+  std::vector<LoosePort> stranded_;  // those that cannot be put back
+  std::map<std::string, std::pair<LoosePort, std::int64_t>>
+      port_faults_;                                        // by resource: as seen last
   std::map<std::string, std::set<std::string>> networks_;  // by UUID
   // By resource: when it last ran here, and on which networks.
   std::map<std::string, std::pair<std::int64_t, std::set<std::string>>> users_;
   std::map<std::string, EventType> noted_;  // by UUID
-  std::vector<HistoryRecord> unwritten_;    // until the state directory can be written
+  std::vector<HistoryRecord> unwritten_;    // while the state directory hangs
   std::vector<ReportedFault> told_;
   std::string published_;
   std::int64_t published_s_ = 0;

@@ -2,12 +2,12 @@
 
 #include "agent/cluster/node/cluster_peers.hpp"
 #include "agent/cluster/node/marks.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/history/event_hooks.hpp"
 #include "agent/hypervisor/emulator.hpp"
 #include "agent/pacemaker/live_cib.hpp"
 #include "agent/service/cluster_changes.hpp"
 #include "agent/service/peer_link.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/config/text_file.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/files/wall_time.hpp"

@@ -35,6 +35,8 @@ std::vector<LoosePort> find_loose_ports(const std::string& root) {
   return all;
 }
 
+bool has_link(const std::string& name) { return ::if_nametoindex(name.c_str()) != 0; }
+
 bool attach_to_bridge(const LoosePort& loose) {
   const Descriptor kernel(::socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   ifreq request{};

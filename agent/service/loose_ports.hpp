@@ -19,6 +19,8 @@ struct LoosePort {
 // `root` comes before all paths.
 std::vector<LoosePort> find_loose_ports(const std::string& root = {});
 
+bool has_link(const std::string& name);
+
 // False if that bridge is missing, or refuses it.
 bool attach_to_bridge(const LoosePort& loose);
 

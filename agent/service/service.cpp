@@ -9,6 +9,7 @@
 #include "agent/service/memory_reporter.hpp"
 #include "agent/service/node_attributes.hpp"
 #include "agent/service/node_requests.hpp"
+#include "agent/service/problem_notices.hpp"
 #include "agent/service/service_loop.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -25,6 +26,7 @@ void attend(const Options& locations, std::int64_t rounds) {
   duties.push_back(keep_node_published());
   duties.push_back(keep_history(state_folder, crm, tell_journal));
   duties.push_back(monitor_health(state_folder, tell_journal));
+  duties.push_back(report_problems(state_folder, crm, tell_journal));
   if (has_libvirt()) duties.push_back(answer_other_nodes(state_folder));
   if (has_libvirt() && is_qemu(default_uri())) duties.push_back(report_memory(state_folder));
   run_service(setup, storage_loss_finder(state_folder));

@@ -14,7 +14,8 @@ from pathlib import Path
 GUESTS = 500
 NODES = 16
 LIMIT = 1.5
-COMMANDS = ("drain n1", "stop vm1", "start vm0", "rule add apart vm3 vm19", "set vm3 priority=10")
+COMMANDS = ("drain n1", "stop vm1", "start vm0", "rule add apart vm3 vm19", "set vm3 priority=10",
+            "rebalance")
 # It is n1, and nothing of this machine's libvirt, cluster or network is within its reach. So the
 # times include no answers of hypervisors, or of Pacemaker's daemon for node attributes.
 ISOLATED = ["unshare", "--map-root-user", "--mount", "--net", "sh", "-ec", """
@@ -23,7 +24,7 @@ ISOLATED = ["unshare", "--map-root-user", "--mount", "--net", "sh", "-ec", """
     mkdir -p /var/lib/pacemaker/cib
     printf '#!/bin/sh\necho n1\n' | install /dev/stdin /run/crm_node
     mount --bind /run/crm_node /usr/sbin/crm_node
-    mount --bind /bin/true /usr/sbin/attrd_updater
+    mount --bind "${CIB_file%/*}/attrd_updater" /usr/sbin/attrd_updater
     cp -a "${CIB_file%/*}/state" /var/lib/ha-xvm
     exec "$@"
     """, "sh"]
@@ -80,9 +81,25 @@ def cib() -> str:
             f'<status>{"".join(node_state(n) for n in numbers)}</status></cib>')
 
 
+def write_attributes(folder: Path) -> None:
+    """Each node has a service, and reports its memory. The guests of four nodes are larger."""
+    for name in "memory", "jobs":
+        lines = ""
+        for n in range(NODES):
+            domains = [{"resource": f"vm{i}", "pool": "xvm-memory", "mib": 4096 if n < 4 else 2048}
+                       for i in range(n, GUESTS, NODES) if i > 0]
+            report = {"total": 44 * 4096, "limit": 2**31 - 1, "huge_pages": [], "domains": domains}
+            value = json.dumps(report) if name == "memory" else "1"
+            lines += f'name="ha-xvm-{name}" host="n{n + 1}" value="{value}"\n'
+        (folder / f"ha-xvm-{name}").write_text(lines)
+    (folder / "attrd_updater").write_text(f'#!/bin/sh\ncat "{folder}/$2" 2>/dev/null || true\n')
+    (folder / "attrd_updater").chmod(0o755)
+
+
 def write_cluster(folder: Path) -> None:
     """With what each guest's first probe has left on this node."""
     (folder / "cib").write_text(cib())
+    write_attributes(folder)
     names = " ".join(f"n{n + 1}" for n in range(NODES))
     for i in range(GUESTS):
         (folder / f"state/vm{i}").mkdir(0o700, parents=True)
@@ -97,7 +114,7 @@ def measure(xvm: str, command: str, folder: Path) -> tuple[float, float, int]:
          str(folder / "calls"), xvm, *command.split(), "--dry-run"],
         env={**os.environ, "CIB_file": str(folder / "cib")}, capture_output=True, text=True,
         timeout=600, check=False)
-    if "Dry run" not in run.stdout:
+    if "Dry run" not in run.stdout or (command == "rebalance" and "migrate" not in run.stdout):
         sys.exit(f"xvm {command} has made no plan: {run.stdout}{run.stderr}")
     events = [line.split(maxsplit=2) for line in (folder / "calls").read_text().splitlines()]
     running: set[str] = set()

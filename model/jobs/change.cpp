@@ -5,6 +5,7 @@
 #include "model/jobs/guest_request.hpp"
 #include "model/jobs/hold_edit.hpp"
 #include "model/jobs/placement.hpp"
+#include "model/jobs/rebalance.hpp"
 #include "model/jobs/reservation.hpp"
 
 #include <algorithm>
@@ -13,6 +14,21 @@
 
 namespace xvm::jobs {
 namespace {
+
+// Of the guests of any agent. Without those that would fare no better without the change.
+std::vector<GuestShutdown> added_shutdowns(const Snapshot& s, const Plan& without,
+                                           const Plan& with) {
+  std::vector<GuestShutdown> added;
+  for (Resource r = 0; r < with.size(); ++r) {
+    const auto harm = [&](const Effect& e) {
+      if (e.stops_on == 0 || (e.is_live && s.resources[r].can_migrate)) return 0;
+      return e.starts_on != 0 ? 1 : 2;
+    };
+    if (s.resources[r].is_any_guest() && harm(with[r]) > harm(without[r]))
+      added.push_back({r, with[r].starts_on == 0});
+  }
+  return added;
+}
 
 class ChangePlanner {
  public:
@@ -35,6 +51,7 @@ class ChangePlanner {
       case Command::end_maintenance: set_maintenance(false); break;
       case Command::configure: configure(); break;
       case Command::prepare_configuration: prepare_configuration(); break;
+      case Command::rebalance: rebalance(); break;
       case Command::drain: drain(); break;
       case Command::leave:
         p_.submission =
@@ -109,15 +126,6 @@ class ChangePlanner {
     p_.unhealthy_node = target;
   }
 
-  // A migration writes its claim there first.
-  void refuse_unwritable_source(Resource guest) {
-    const Node source = s_.node_of(guest);
-    if (source == no_node || change_.consent.reboot || p_.is_refused()) return;
-    if ((s_.faults_on(guest, source) & as_set(node::NodeFault::state_directory)) == 0) return;
-    refuse(Refusal::target_closed, guest);
-    p_.unhealthy_node = source;
-  }
-
   // After a failed migration, Pacemaker lists the guest on both nodes.
   void forecast_release(Resource r, Nodes likely) {
     const Nodes active = s_.resources[r].nodes;
@@ -125,22 +133,8 @@ class ChangePlanner {
     if (homes != 0) p_.goal.resources[r].released_on = static_cast<Node>(std::countr_zero(homes));
   }
 
-  // Of the guests of any agent. Without those that would fare no better without the change.
-  std::vector<GuestShutdown> added_shutdowns(const Plan& without, const Plan& with) const {
-    std::vector<GuestShutdown> added;
-    for (Resource r = 0; r < with.size(); ++r) {
-      const auto harm = [&](const Effect& e) {
-        if (e.stops_on == 0 || (e.is_live && s_.resources[r].can_migrate)) return 0;
-        return e.starts_on != 0 ? 1 : 2;
-      };
-      if (s_.resources[r].is_any_guest() && harm(with[r]) > harm(without[r]))
-        added.push_back({r, with[r].starts_on == 0});
-    }
-    return added;
-  }
-
   void ask_consent(const Plan& plan) {
-    p_.without_consent = added_shutdowns(s_.plan, plan);
+    p_.without_consent = added_shutdowns(s_, s_.plan, plan);
     std::erase_if(p_.without_consent, [this](const GuestShutdown& one) {
       return may_drain(true, one.stays_off, change_.consent);
     });
@@ -259,7 +253,7 @@ class ChangePlanner {
     refuse_unmanaged();
     if (guest.hold == node::Hold::dependency) refuse(Refusal::unmanaged, r);
     refuse_closed_target(r);
-    refuse_unwritable_source(r);
+
     refuse_worse_target(r, node_);
     if (p_.is_refused()) return;
     // As it will be told, so that one forecast serves the submission too.
@@ -272,7 +266,7 @@ class ChangePlanner {
     // In a cluster that is changing, Pacemaker would reboot what can migrate later.
     if (p_.submission == Submission::later) return;
     const Plan plan = s_.forecast(p_.goal);
-    p_.without_consent = added_shutdowns(s_.plan, plan);
+    p_.without_consent = added_shutdowns(s_, s_.plan, plan);
     std::erase_if(p_.without_consent, [&](const GuestShutdown& one) {
       return may_shut_down_for_move(
           {one.guest == r, guest.can_migrate, one.stays_off, plan[r].is_live}, change_.consent);
@@ -363,11 +357,29 @@ class ChangePlanner {
     }
   }
 
+  void rebalance() {
+    const bool has_migration = std::ranges::any_of(our_guests(), [this](Resource r) {
+      const Job& job = s_.configuration.resources[r].job;
+      return job.migrates() && !job.is_waiting && is_under_way(s_, r);
+    });
+    if (has_migration || s_.is_busy()) {
+      p_.submission = Submission::later;
+      return;
+    }
+    const std::map<Resource, Node> moves = moves_to_balance(s_);
+    p_.goal = after_moves(s_, moves);
+    for (const auto& [guest, target] : moves) {
+      p_.guests.push_back(guest);
+      p_.submission = submit_return(s_, p_.next, guest, target);
+    }
+  }
+
   void drain() {
     for (const Resource r : our_guests()) {
       ResourceSettings& guest = p_.next.resources[r];
       if (!has(s_.resources[r].nodes, node_) || guest.job.shuts_down()) continue;
-      if (guest.drained_from == no_node) guest.drained_from = node_;
+      if (guest.drained_from == no_node || s_.is_open(guest.drained_from))
+        guest.drained_from = node_;
     }
     p_.goal = after_drains(p_.next);
     p_.goal.nodes[node_].is_in_standby = true;
@@ -377,7 +389,7 @@ class ChangePlanner {
     }
     const Plan plan = avoid_worse_targets(s_.forecast(p_.goal));
     refuse_stop_under_unmanaged(plan);
-    p_.without_consent = added_shutdowns(s_.plan, plan);
+    p_.without_consent = added_shutdowns(s_, s_.plan, plan);
     for (Resource r = 0; r < plan.size(); ++r) {
       const ResourceState& guest = s_.resources[r];
       if (has(guest.nodes, node_) && guest.reboots_once_managed())
@@ -410,7 +422,7 @@ class ChangePlanner {
     for (const Resource r : our_guests()) {
       const auto chosen = static_cast<Node>(std::countr_zero(plan[r].starts_on));
       if (!has(s_.resources[r].nodes, node_)) continue;
-      refuse_unwritable_source(r);
+
       if (s_.has_capacity && plan[r].stops_on != 0 && plan[r].starts_on == 0 && find_room(r))
         plan = s_.forecast(p_.goal);
       if (!s_.is_worse_for(r, chosen)) continue;
@@ -475,6 +487,14 @@ class ChangePlanner {
       if (one == Submission::by_pacemaker) p_.next.resources[r] = p_.goal.resources[r];
       if (one == Submission::queued) p_.submission = one;
     }
+    // The node may turn out to be unfit. The next undrain then finds those that have not returned.
+    for (const Resource r : p_.guests) {
+      if (p_.next.resources[r].job.exists() || s_.forecast(p_.goal)[r].starts_on != only(node_))
+        p_.next.resources[r].drained_from = node_;
+    }
+    for (const Resource r : p_.staying) {
+      if (s_.resources[r].can_migrate) p_.next.resources[r].drained_from = node_;
+    }
   }
 
   // A guest that has waited for room starts as soon as the standby ends, before any other returns.
@@ -495,7 +515,7 @@ class ChangePlanner {
       // The return replaces the job with which an unfinished drain keeps the guest away.
       if (pinned.resources[r].pin_to(node_) && !is_under_way(s_, r)) pinned.resources[r].job = {};
     }
-    if (!added_shutdowns(s_.forecast(p_.next), s_.forecast(pinned)).empty()) return false;
+    if (!added_shutdowns(s_, s_.forecast(p_.next), s_.forecast(pinned)).empty()) return false;
     if (s_.has_capacity && displaces_others(pinned)) return false;
     p_.goal = pinned;
     return true;
@@ -521,6 +541,14 @@ bool repeats(Configuration next, const Configuration& present) {
 
 PlannedChange plan_change(const Snapshot& s, const Change& change) {
   return ChangePlanner(s, change).plan();
+}
+
+bool may_retry_on(const Snapshot& s, const std::vector<Resource>& failed, Node n) {
+  Configuration open = s.configuration;
+  open.nodes[n].is_in_standby = false;
+  Configuration retried = open;
+  for (const Resource r : failed) retried.resources[r].retried_on = n;
+  return added_shutdowns(s, s.forecast(open), s.forecast(retried)).empty();
 }
 
 bool needs_controller(const Change& change, const PlannedChange& plan) {

@@ -22,6 +22,7 @@ enum class Command : std::uint8_t {
   end_maintenance,
   configure,
   prepare_configuration,  // only the jobs that those edits call for, if there are any
+  rebalance,
   drain,
   leave,  // the drain before Pacemaker stops
   cancel_drain,
@@ -70,7 +71,7 @@ struct PlannedChange {
   Refusal refusal = Refusal::none;
   Resource refused_for = 0;
   std::optional<Resource> stopped_under{};  // that guest, which is unmanaged
-  Node unhealthy_node = no_node;            // the target or the source, if that is the reason
+  Node unhealthy_node = no_node;            // the target, if its health is the reason
   std::vector<GuestShutdown> without_consent{};
 
   bool is_refused() const { return refusal != Refusal::none || !without_consent.empty(); }
@@ -81,6 +82,10 @@ PlannedChange plan_change(const Snapshot& s, const Change& change);
 // Those that the command names, or starts, stops or moves with them. Not those that go down anyway.
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan);
+
+// Whether Pacemaker may be made to start these resources again on a node where they have failed.
+// No guest may be shut down for that.
+bool may_retry_on(const Snapshot& s, const std::vector<Resource>& failed, Node n);
 
 // Pacemaker alone would leave the guest off, held, or running.
 bool needs_controller(const Change& change, const PlannedChange& plan);

@@ -98,6 +98,12 @@ bool has_consent_to_abort(const Configuration& c, const Job& job) {
   return job.aborts_backup || (is_of_drain && c.nodes[job.source].drain.consent.abort_backup);
 }
 
+// To the node whose drain had sent it away.
+bool has_returned(const Snapshot& s, Resource r, const Job& job) {
+  return job.migrates() && job.target == s.configuration.resources[r].drained_from &&
+         has(s.resources[r].nodes, job.target);
+}
+
 LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource r,
                    bool may_change) {
   LocalJob& local = host.jobs[r];
@@ -119,6 +125,8 @@ LocalStep step_job(const Snapshot& s, Host& host, Configuration& next, Resource 
   if (event && (may_change || is_urgent(*event, job, s.resources[r].hold, is_late))) {
     next.resources[r] = step.settings;
     if (step.reserves_target) next.nodes[step.settings.job.target].is_reserved = true;
+    if (has_returned(s, r, job) && !step.settings.job.exists())
+      next.resources[r].drained_from = no_node;
   }
   if (Job& told = next.resources[r].job; told.exists() && (may_change || is_late))
     told.is_overdue = is_late && (told.is_overdue || runs_migration(s));

@@ -40,6 +40,7 @@ struct ResourceSettings {
 
   // Only in a forecast: our hold has ended, and Pacemaker has found the guest there.
   Node released_on = no_node;
+  Node retried_on = no_node;  // the same: its failed start there is forgotten
 
   Nodes health_bans = 0;  // see health_bans.hpp
   GuestRequest request{};
@@ -197,6 +198,8 @@ struct CapacityView {
   std::vector<placement::Attribute> misplaced_options{};  // the edits that move them
   // In the status, by member. Nothing: this Pacemaker does not read them there.
   std::optional<std::map<std::string, placement::Amounts>> copies{};
+  std::vector<std::string> node_names{};
+  std::vector<placement::Rule> member_rules{};  // with tags, groups and templates resolved
 };
 
 // With the forecasts that node::revise_holds() needs. A guest's position is that in the snapshot.
@@ -231,6 +234,7 @@ struct Snapshot {
       [](const Configuration&, node::Consent) { return false; };
   // It is costly. Not set: this process does not keep the capacity.
   std::function<CapacityView()> capacity{};
+  CapacityView balance_facts{};      // only for `xvm rebalance`, also while capacity is off
   std::uint64_t memory_reports = 0;  // differs when any node's does
   bool is_quorate = true;
   bool has_shutdown_lock = false;  // the guests of a node that stops are to wait for its return

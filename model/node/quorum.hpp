@@ -19,10 +19,13 @@ struct Votes {
   bool is_tie_without(long votes) const { return breaks_ties && 2 * (total - votes) == expected; }
 };
 
+// `has_first`: the member with the lowest node ID is among them. By default its half wins a tie.
+inline bool quorum_needs_votes(const Votes& all, long votes, bool has_first) {
+  return all.total - votes < all.quorum && (has_first || !all.is_tie_without(votes));
+}
+
 inline bool quorum_needs(const Votes& all, std::size_t member) {
-  // By default the half with the lowest node ID goes on.
-  const bool wins_tie = member != 0 && all.is_tie_without(all.members[member]);
-  return all.total - all.members[member] < all.quorum && !wins_tie;
+  return quorum_needs_votes(all, all.members[member], member == 0);
 }
 
 // Whether the quorum is certain to end when so many members have left, whichever they are.

@@ -85,6 +85,20 @@ bool Rule::says_the_same(const Rule& other) const {
          (kind < RuleKind::after && resource == other.partner && partner == other.resource);
 }
 
+std::optional<bool> is_met(const Rule& rule, const Places& places) {
+  const auto nodes_of = [&](const std::string& id) {
+    return places.contains(id) ? places.at(id) : std::set<std::string>();
+  };
+  const std::set<std::string> own = nodes_of(rule.resource);
+  const std::set<std::string> named =
+      rule.has_partner() ? nodes_of(rule.partner) : std::set(rule.nodes.begin(), rule.nodes.end());
+  if (own.size() != 1 || named.empty() || rule.kind == RuleKind::after ||
+      rule.kind == RuleKind::other)
+    return std::nullopt;
+  return named.contains(*own.begin()) !=
+         (rule.kind == RuleKind::apart || rule.kind == RuleKind::avoid);
+}
+
 bool forbids(const Rule& rule, const std::string& node, const Places& places) {
   if (!rule.is_mandatory) return false;
   if (!rule.has_partner())

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -46,6 +47,9 @@ inline constexpr int node_score = 10;
 
 // By resource, the nodes where it is active.
 using Places = std::map<std::string, std::set<std::string>>;
+
+// Nothing: that cannot be seen, or one of the resources does not run.
+std::optional<bool> is_met(const Rule& rule, const Places& places);
 
 // It is mandatory, and keeps its resource from that node while the others stay where they are.
 bool forbids(const Rule& rule, const std::string& node, const Places& places);

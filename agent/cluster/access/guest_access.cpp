@@ -5,12 +5,12 @@
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/cluster/survey/survey.hpp"
 #include "agent/guest/control/find_domain.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/resource_setup.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/history/history_log.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <algorithm>
 #include <thread>

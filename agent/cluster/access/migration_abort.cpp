@@ -2,11 +2,11 @@
 
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/guest/control/find_domain.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/hypervisor/job_wait.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/records/resource_records.hpp"

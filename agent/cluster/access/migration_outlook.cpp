@@ -1,7 +1,6 @@
 #include "agent/cluster/access/migration_outlook.hpp"
 
 #include "agent/cluster/survey/known_resources.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/resource_setup.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/storage/storage_report.hpp"
@@ -10,6 +9,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/hypervisor/xen/toolstack_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/methods/settling.hpp"
 #include "model/records/claim_record.hpp"

@@ -4,6 +4,7 @@
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/derived_priority.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 #include "agent/pacemaker/transient_amounts.hpp"
 
@@ -66,6 +67,15 @@ placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<Node
   }
   add_choices(s, facts);
   return facts;
+}
+
+void set_balance_facts(CibSnapshot& s, const std::vector<NodeValue>& reports) {
+  const pugi::xml_node configuration = s.cib().child("configuration");
+  jobs::CapacityView view{pacemaker::read_capacity(configuration), memory_facts(s, reports)};
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) view.names.push_back(s.id_of(r));
+  for (jobs::Node n = 0; n < s.node_count(); ++n) view.node_names.push_back(s.name_of(n));
+  view.member_rules = RuleMembers(configuration).expand(view.facts.rules);
+  s.balance_facts = std::move(view);
 }
 
 void set_memory_reports(CibSnapshot& s, std::vector<NodeValue> reports) {

@@ -8,6 +8,8 @@ namespace xvm::agent {
 
 placement::MemoryFacts memory_facts(const CibSnapshot& s, const std::vector<NodeValue>& reports);
 
+void set_balance_facts(CibSnapshot& s, const std::vector<NodeValue>& reports);
+
 // Lets the controller keep the capacity by these reports.
 void set_memory_reports(CibSnapshot& s, std::vector<NodeValue> reports);
 

@@ -393,6 +393,8 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
       pacemaker::erase_failures(copy, id, name_of(next.released_on));
     pacemaker::lift_hold_in_place(element);
   }
+  if (next.retried_on != jobs::no_node)
+    pacemaker::erase_history(copy, id, name_of(next.retried_on));
   if (const pugi::xml_node old = move_constraint_of(copy, id);
       next.constraint != before.constraint) {
     if (next.constraint == node::Constraint::foreign) return keep_move_constraint_in_place(old);

@@ -251,6 +251,10 @@ const CibSnapshot& NodeController::snapshot_with_services() {
   return *snapshot_;
 }
 
+void NodeController::read_balance_facts() {
+  set_balance_facts(*snapshot_, memory_attribute(setup_.programs.crm).read().all);
+}
+
 JobLease NodeController::lease_of(const std::string& resource) {
   return JobLease({jobs_[resource].state_folder, resource});
 }

@@ -51,6 +51,8 @@ class NodeController {
   // Its last look has found no node with a service, and has done their work.
   bool stands_in() const { return stands_in_; }
   GuestSupervisor::Guest& guest(const std::string& resource) { return supervisor_[resource]; }
+  // For the snapshot that was read last.
+  void read_balance_facts();
   // Until another read() is worth a run of the scheduler.
   void await_news(Deadline latest);
 

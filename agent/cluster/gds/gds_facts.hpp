@@ -22,9 +22,9 @@
 
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/guest/control/method_budget.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/driver/job.hpp"
 #include "agent/guest/store/admin_folder.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "model/ports/cluster.hpp"
 #include "model/ports/hypervisor.hpp"
 #include "model/records/claim_record.hpp"

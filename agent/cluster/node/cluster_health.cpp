@@ -1,7 +1,7 @@
 #include "agent/cluster/node/cluster_health.hpp"
 
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/store/cluster_record.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "model/text/json_parse.hpp"
 
 #include <algorithm>

@@ -3,8 +3,8 @@
 #include "agent/cluster/ocf/barred_nodes.hpp"
 #include "agent/cluster/ocf/guest_nodes.hpp"
 #include "agent/cluster/ocf/own_name.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/resource_setup.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <algorithm>
 

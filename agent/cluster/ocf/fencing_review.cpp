@@ -1,9 +1,9 @@
 #include "agent/cluster/ocf/fencing_review.hpp"
 
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <fmt/format.h>
 #include <strings.h>

@@ -1,8 +1,8 @@
 #include "agent/cluster/ocf/own_name.hpp"
 
 #include "agent/guest/control/cluster.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/client.hpp"
+#include "agent/system/config/node_names.hpp"
 
 namespace xvm::agent::pacemaker {
 

@@ -2,8 +2,8 @@
 
 #include "agent/cluster/ocf/cib_archive.hpp"
 #include "agent/guest/control/cluster.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/client.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "model/node/membership.hpp"
 
 #include <algorithm>

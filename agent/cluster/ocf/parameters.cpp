@@ -4,6 +4,7 @@
 #include "agent/system/config/config_file.hpp"
 #include "agent/system/config/value_checks.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <fmt/format.h>
 
@@ -161,11 +162,11 @@ std::string take_own(const Parameter& p, std::string_view value, Settings& s) {
     if (!bad.empty()) return bad + "; allowed: 0 to 86400 (seconds)";
     s.stop_grace_s = seconds;
   } else if (p.name == "force_stop") {
-    if (*truth_of(value)) s.stop_grace_s = 0;
+    if (*text::parse_boolean(value)) s.stop_grace_s = 0;
   } else if (p.name == "utilization") {
-    s.utilization = *truth_of(value);
+    s.utilization = *text::parse_boolean(value);
   } else if (p.name == "show_degraded") {
-    s.show_degraded = *truth_of(value);
+    s.show_degraded = *text::parse_boolean(value);
   } else {
     const std::string bad = check_absolute_path(value, s.state_folder);
     if (!bad.empty()) return bad + "; allowed: the absolute path of a local directory";
@@ -174,7 +175,7 @@ std::string take_own(const Parameter& p, std::string_view value, Settings& s) {
 }
 
 std::string take_one(const Parameter& p, std::string_view value, Settings& s) {
-  if (p.type == yes_no && !truth_of(value)) {
+  if (p.type == yes_no && !text::parse_boolean(value)) {
     return fmt::format("invalid value '{}'; allowed: true, false", value);
   }
   if (p.key.empty()) return take_own(p, value, s);

@@ -1,10 +1,10 @@
 #include "agent/cluster/placement/free_room.hpp"
 
 #include "agent/cluster/placement/placement_text.hpp"
-#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/lost_node.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 
 #include <fmt/format.h>

@@ -1,8 +1,8 @@
 #include "agent/cluster/placement/placement_text.hpp"
 
 #include "agent/cluster/placement/free_room.hpp"
-#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/pacemaker/cib_values.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 
 #include <fmt/format.h>
@@ -12,20 +12,6 @@
 namespace xvm::agent {
 
 using placement::RuleKind;
-
-std::optional<bool> is_met(const placement::Rule& rule, const placement::Places& places) {
-  const auto nodes_of = [&](const std::string& id) {
-    return places.contains(id) ? places.at(id) : std::set<std::string>();
-  };
-  const std::set<std::string> own = nodes_of(rule.resource);
-  const std::set<std::string> named =
-      rule.has_partner() ? nodes_of(rule.partner) : std::set(rule.nodes.begin(), rule.nodes.end());
-  if (own.size() != 1 || named.empty() || rule.kind == RuleKind::after ||
-      rule.kind == RuleKind::other)
-    return std::nullopt;
-  return named.contains(*own.begin()) !=
-         (rule.kind == RuleKind::apart || rule.kind == RuleKind::avoid);
-}
 
 std::vector<std::string> reasons_for_place(const std::string& resource,
                                            pugi::xml_node configuration, const CrmStatus& status) {

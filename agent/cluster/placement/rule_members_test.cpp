@@ -1,4 +1,4 @@
-#include "agent/cluster/placement/rule_members.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 
 #include "agent/cluster/placement/free_room.hpp"
 #include "agent/cluster/placement/placement_text.hpp"

@@ -4,6 +4,7 @@
 #include "agent/cluster/report/harmless_settings.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/system/config/value_checks.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <fmt/format.h>
 #include <fnmatch.h>
@@ -119,7 +120,7 @@ std::string Redaction::allowed(const std::string& value) {
 
 std::string Redaction::withheld(const std::string& value) {
   // Shorter ones would be found in every other word.
-  if (value.size() >= 4 && !truth_of(value)) withheld_.insert(value);
+  if (value.size() >= 4 && !text::parse_boolean(value)) withheld_.insert(value);
   return hidden;
 }
 

@@ -165,7 +165,7 @@ std::string libvirt_uri_of(const std::string& node, const std::string& state_fol
 NodeGuests guests_on(const std::string& node, const Schedule& cluster,
                      const std::string& state_folder) {
   const std::string uri = libvirt_uri_of(node, state_folder);
-  if (uri.empty()) return {node};
+  if (uri.empty()) return {.node = node, .is_asked = false};
   const auto ask = [node, cluster, uri] {
     GuestListing listing = all_guests(uri, *make_hypervisor(uri, uri != default_uri()));
     NodeGuests there = with_resources(std::move(listing.guests), node, cluster);

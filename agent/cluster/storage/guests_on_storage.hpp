@@ -32,6 +32,7 @@ struct NodeGuests {
   std::vector<GuestOnNode> guests{};
   std::vector<std::string> unidentified{};  // resources there, whose guests are not known
   bool is_complete = true;
+  bool is_asked = true;  // not with peer_uri=none
 };
 
 // Those of libvirt, and those of xl or xm if `uri` is theirs or this node is a Domain-0. The latter

@@ -176,7 +176,7 @@ ClusterSight CrmMon::sight_of(const Resource& resource) {
   sight.is_dependency = marks_.dependencies.contains(resource.name);
   sight.is_held = sight.is_dependency || marks_.holds.contains(resource.name);
   for (const auto& [node, drain] : marks_.drains) sight.draining.insert(node);
-  sight.lacks_quorum = status_.is_quorate == false && !marks_.ignores_quorum;
+  sight.lacks_quorum = lacks_quorum();
   sight.is_quorate = status_.is_quorate;
   sight.failed_fencings = failed_fencings_;
   for (const CrmNode& node : status_.nodes) {

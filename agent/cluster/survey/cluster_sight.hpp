@@ -69,6 +69,9 @@ class CrmMon {
   // What that guest meets, or would meet, on that node. None if that is no member.
   std::vector<ReportedFault> faults_of(const std::string& node, const std::string& guest);
   const std::vector<FailedClone>& failed_clones();
+  // These two after status().
+  bool lacks_quorum() const { return status_.is_quorate == false && !marks_.ignores_quorum; }
+  bool is_draining(const std::string& node) const { return marks_.drains.contains(node); }
 
  private:
   std::uint32_t bound_ms_;

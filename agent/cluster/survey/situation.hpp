@@ -8,6 +8,7 @@
 #pragma once
 
 #include "agent/cluster/survey/cluster_sight.hpp"
+#include "agent/cluster/survey/problem.hpp"
 #include "agent/guest/control/last_decision.hpp"
 #include "agent/guest/driver/reason_words.hpp"
 #include "agent/guest/storage/storage_report.hpp"
@@ -85,11 +86,11 @@ struct Situation {
   ClaimSituation claim{};
   ExportSituation exported{};
   std::vector<OwedByNode> owed{};
-  std::string copy{};                  // how far the migration is that runs now; empty: none does
-  std::string unlocked{};              // why a second copy could write to its disks as well
-  std::vector<std::string> remarks{};  // what somebody should look at; the gravest first
-  std::vector<std::string> errors{};   // the configuration is wrong: nothing else is known
-  std::string uuid{};                  // of the guest; empty: not known
+  std::string copy{};                 // how far the migration is that runs now; empty: none does
+  std::string unlocked{};             // why a second copy could write to its disks as well
+  Problems findings{};                // the gravest first
+  std::vector<std::string> errors{};  // the configuration is wrong: nothing else is known
+  std::string uuid{};                 // of the guest; empty: not known
   std::string action{};     // "starting", "stopping", "migrating": Pacemaker is at it, on any node
   bool is_blocked = false;  // Pacemaker does nothing more for it after a failure
   bool has_admin = true;    // false: the nodes share no directory
@@ -103,9 +104,10 @@ struct Situation {
   std::string lack_of_room{};  // of a guest that is down
   std::optional<bool> is_quorate{};
   bool is_in_maintenance_mode = false;  // the whole cluster
-  // As in its line of the table; only with_table_words() fills them.
+  // Only with_table_words() fills these: its line of the table, and the texts of all findings.
   std::string state{};
   std::vector<std::string> problems{};
+  std::vector<std::string> remarks{};
 };
 
 }  // namespace xvm::agent
@@ -192,5 +194,6 @@ struct xvm::json::Shape<xvm::agent::Situation> {
                                      Field{"quorate"sv, &T::is_quorate},
                                      Field{"maintenance_mode"sv, &T::is_in_maintenance_mode},
                                      Field{"state"sv, &T::state},
-                                     Field{"problems"sv, &T::problems}};
+                                     Field{"problems"sv, &T::problems},
+                                     Field{"findings"sv, &T::findings}};
 };

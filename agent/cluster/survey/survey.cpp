@@ -467,15 +467,20 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
     s.lack_of_room = lack_of_room(r.name);
   s.is_in_maintenance_mode =
       s.cluster == "Pacemaker" && s.order == Order::unmanaged && is_in_maintenance_mode();
-  s.remarks = remarks_on(s);
-  if (s.remarks.empty() && s.cluster.empty() && s.claim.claim.state != ClaimState::held &&
+  s.findings = problems_of(s);
+  if (s.findings.empty() && s.cluster.empty() && s.claim.claim.state != ClaimState::held &&
       is_enabled_in_pacemaker(r.name)) {
-    s.remarks.push_back(fmt::format(
-        "it runs nowhere, and Pacemaker does not answer on {}: see systemctl status pacemaker",
-        s.asked_on));
+    s.findings.push_back(
+        {ProblemType::down,
+         fmt::format(
+             "it runs nowhere, and Pacemaker does not answer on {}: see systemctl status pacemaker",
+             s.asked_on),
+         "", r.name});
   }
-  if (s.order != Order::deleted)
-    s.remarks.insert(s.remarks.end(), review.remarks.begin(), review.remarks.end());
+  for (const std::string& text : review.remarks) {
+    if (s.order != Order::deleted)
+      s.findings.push_back({ProblemType::definition, text, "", r.name});
+  }
   return s;
 }
 
@@ -492,8 +497,19 @@ std::string progress_of_copy(const Options& resource) {
   return copy_under_way(*p.resource, key, *claim, Clock::now() + std::chrono::seconds(1));
 }
 
+// The cluster's commands are processes: they end before a survey gives up.
+std::uint32_t bound_of_commands(std::int64_t patience_ms) {
+  return static_cast<std::uint32_t>(std::max<std::int64_t>(patience_ms - 300, 200));
+}
+
 std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
-                              const std::string& crm_mon_program, const Schedule& known) {
+                              const std::string& crm_mon, const Schedule& known) {
+  return survey(resources, patience_ms,
+                std::make_shared<CrmMon>(bound_of_commands(patience_ms), crm_mon, known));
+}
+
+std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_t patience_ms,
+                              const std::shared_ptr<CrmMon>& crm_mon) {
   const std::string no_answer =
       fmt::format("no answer in {:.3g} s", static_cast<double>(patience_ms) / 1000);
   const SharedConnections one_for_each_node;
@@ -502,9 +518,7 @@ std::vector<Situation> survey(const std::vector<Options>& resources, std::int64_
   NodeSights sights;
   constexpr std::size_t many = 8;
   constexpr std::size_t very_many = 50;
-  // The cluster's commands are processes: they end before this one gives up.
-  const auto bound_ms = static_cast<std::uint32_t>(std::max<std::int64_t>(patience_ms - 300, 200));
-  const auto crm_mon = std::make_shared<CrmMon>(bound_ms, crm_mon_program, known);
+  const std::uint32_t bound_ms = bound_of_commands(patience_ms);
   const RecordCache records;
   std::vector<Asked> asked(resources.size());
   const bool is_pacemaker =

@@ -3,7 +3,7 @@
 #include "agent/command/certificates/authority_choice.hpp"
 #include "agent/command/certificates/host_network.hpp"
 #include "agent/command/certificates/pki_files.hpp"
-#include "agent/guest/control/node_names.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -81,6 +81,7 @@ void add_member(std::vector<NodeSubject>& members, const std::string& node) {
 
 void report_installation(const SetupContext& context, const std::string& node, const Reply& reply) {
   const bool is_planned = context.options.dry_run;
+  if (!reply.changes.empty()) note_change();
   for (const std::string& change : reply.changes) {
     context.say(fmt::format("{}: {}{}", node, is_planned ? "would " : "", change));
   }

@@ -1,8 +1,8 @@
 #include "agent/command/certificates/host_network.hpp"
 
 #include "agent/guest/control/cluster.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/client.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "agent/system/process/command_run.hpp"
 

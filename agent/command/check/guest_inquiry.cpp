@@ -286,11 +286,11 @@ class GuestInquiry {
   void review_health() {
     for (const auto& [name, faults] : q_.cluster.faults) {
       for (const ReportedFault& one : faults) {
-        if (one.fault == node::NodeFault::uplink || one.fault == node::NodeFault::emulator)
-          add(Severity::warning, name, one.text);
-        if (one.fault != node::NodeFault::state_directory || name != a_.guest.home) continue;
-        add(Severity::warning, "", fmt::format("it cannot migrate from {}: {}", name, one.text));
-        a_.findings.back().bars_migration = true;
+        const bool concerns_it =
+            one.fault == node::NodeFault::state_directory
+                ? name == a_.guest.home
+                : one.fault == node::NodeFault::uplink || one.fault == node::NodeFault::emulator;
+        if (concerns_it) add(Severity::warning, name, one.text);
       }
     }
   }

@@ -2,9 +2,9 @@
 
 #include "agent/command/check/certificate_expiry.hpp"
 #include "agent/command/check/tls_review.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/hypervisor/migration_stream.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/command_run.hpp"
 #include "model/methods/migration_judgement.hpp"
 

@@ -2,7 +2,6 @@
 
 #include "agent/command/check/migration_time.hpp"
 #include "agent/command/check/quorum_votes.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
@@ -11,6 +10,7 @@
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/lost_node.hpp"
 #include "agent/system/config/config_file.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include "agent/cluster/ocf/cib_review.hpp"
 #include "agent/cluster/ocf/cluster_plan.hpp"
@@ -19,6 +19,8 @@
 #include "agent/cluster/ocf/remote_access.hpp"
 #include "agent/cluster/ocf/sbd_devices.hpp"
 #include "agent/cluster/placement/free_room.hpp"
+#include "agent/pacemaker/rule_members.hpp"
+#include "agent/pacemaker/rules.hpp"
 #include "agent/system/process/command_run.hpp"
 #include "model/settings/recommended_settings.hpp"
 
@@ -268,6 +270,19 @@ class LossReview {
     return std::nullopt;
   }
 
+  // Where no single one explains the scheduler's answer.
+  std::string constraints_on(const ObservedGuest& guest) const {
+    const RuleMembers members(configuration_);
+    std::set<std::string> ids;
+    for (const placement::Rule& rule : pacemaker::read_rules(configuration_)) {
+      if (std::ranges::count(members.bound_by(rule), guest.resource) > 0) ids.insert(rule.id);
+    }
+    if (ids.empty()) return "its group, its utilization (xvm capacity) or symmetric-cluster=false";
+    return fmt::format(
+        "its utilization (xvm capacity) or one of the constraints {} (xvm rule list {})",
+        fmt::join(ids, ", "), shell_word(guest.resource));
+  }
+
   Exclusion reason_of_ban(const ObservedGuest& guest, const std::string& node,
                           const Schedule& loss) {
     for (auto [ban, end] = health_bans_.equal_range(guest.resource); ban != end; ++ban) {
@@ -284,9 +299,7 @@ class LossReview {
     if (why.empty()) why = room_.lack_on({node}, guest.resource, loss.places_afterwards());
     if (!why.empty()) return {"Pacemaker would not place it there: " + why};
     return {
-        fmt::format("Pacemaker would not place it there: see its constraints, and the scores of "
-                    "crm_simulate --live-check --show-scores --node-fail {}",
-                    shell_word(guest.home))};
+        fmt::format("Pacemaker would not place it there, because of {}", constraints_on(guest))};
   }
 
   // The simulations end every hold. This one lasts for as long as the guest's node does.
@@ -325,8 +338,7 @@ class LossReview {
         cluster_.findings.push_back(
             {Severity::error, guest.resource, "",
              fmt::format("Pacemaker would stop it if {} fails: {}", failed,
-                         rule.empty() ? "see crm_simulate --live-check --run --node-fail " + failed
-                                      : rule)});
+                         rule.empty() ? "because of " + constraints_on(guest) : rule)});
         continue;
       }
       is_simulated = true;
@@ -382,10 +394,8 @@ class LossReview {
     if (!has_candidate || is_explained) return;
     cluster_.findings.push_back(
         {Severity::error, guest.resource, "",
-         fmt::format(
-             "Pacemaker would not start it on any node, for lack of capacity or of a resource that "
-             "it depends on: see crm_simulate --live-check --run --show-utilization --node-fail {}",
-             failed)});
+         fmt::format("Pacemaker would not start it on any node if {} fails, because of {}", failed,
+                     constraints_on(guest))});
   }
 
   // A device that is disabled is not used, and one that cannot be started will not work.

@@ -1,6 +1,6 @@
 #include "agent/command/check/quorum_votes.hpp"
 
-#include "agent/guest/control/node_names.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/command_run.hpp"
 
 #include <algorithm>
@@ -93,9 +93,7 @@ bool quorum_may_need(const std::string& quorumtool_status, const std::string& no
   };
   if (!remove(node)) return false;
   for (const std::string& other : gone) (void)remove(other);
-  // By default the half with the lowest node ID goes on.
-  return all.votes.total - lost < all.votes.quorum &&
-         (loses_first || !all.votes.is_tie_without(lost));
+  return quorum_needs_votes(all.votes, lost, loses_first);
 }
 
 node::Votes votes_in(const std::string& quorumtool_status) {

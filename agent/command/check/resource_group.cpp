@@ -1,6 +1,6 @@
 #include "agent/command/check/resource_group.hpp"
 
-#include "agent/guest/control/node_names.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <fmt/format.h>
 

@@ -1,9 +1,9 @@
 #include "agent/command/check/tls_review.hpp"
 
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/definitions/firmware_file.hpp"
 #include "agent/guest/driver/migration_order.hpp"
 #include "agent/hypervisor/migration_stream.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <fmt/format.h>
 

@@ -5,7 +5,7 @@ xvm_room(agent_cli SOURCES command_history.cpp command_line.cpp LINKS xvm_agent_
 # The real programs over libvirt's test driver.
 xvm_test(agent_xvm_test PARTS 2
   SOURCES ${PROJECT_SOURCE_DIR}/agent/hypervisor/testing/silent_daemon.cpp
-          advised_commands_test.cpp command_history_test.cpp xvm_test.cpp
+          advised_commands_test.cpp command_history_test.cpp command_table_test.cpp xvm_test.cpp
   LINKS xvm_agent_cli)
 target_compile_definitions(agent_xvm_test PRIVATE
   CONTROL_XVM="$<TARGET_FILE:control_xvm>" XVM="$<TARGET_FILE:xvm>"

@@ -19,9 +19,10 @@
 namespace xvm::agent {
 namespace {
 
-constexpr std::array changing{"protect", "release", "start",  "stop",     "restart",
-                              "migrate", "switch",  "drain",  "undrain",  "take-over",
-                              "edit",    "change",  "forget", "shutdown", "maintenance"};
+constexpr std::array changing{"protect",   "release", "start",  "stop",     "restart",
+                              "migrate",   "switch",  "drain",  "undrain",  "take-over",
+                              "edit",      "change",  "forget", "shutdown", "maintenance",
+                              "rebalance", "records", "adopt"};
 
 // The user who has logged in, also after su or sudo.
 std::string user_name() {
@@ -76,7 +77,8 @@ int run_with_history(const std::vector<std::string>& words, const std::string& r
   HistoryRecord typed{
       .type = EventType::command, .at_ms = unix_time_ms(), .words = noted_words(words)};
   const bool is_typed = !typed.words.empty() && std::getenv(run_by_xvm) == nullptr;
-  if (!is_typed || ::access(log.directory().c_str(), W_OK) != 0) return command();
+  if (!is_typed || (::access(log.directory().c_str(), W_OK) != 0 && errno != EROFS))
+    return command();
   typed.node = find_peers(default_state_folder).self;
   if (typed.node.empty()) typed.node = pacemaker::own_name({}, 2'000);
   typed.actor = user_name();
@@ -89,7 +91,9 @@ int run_with_history(const std::vector<std::string>& words, const std::string& r
       code == all_is_well || (code == somebody_should_look && words.front() == "protect");
   log.append({.type = went_well ? EventType::command_succeeded : EventType::command_failed,
               .node = typed.node,
-              .text = code == somebody_should_look ? "ended with a warning" : "",
+              .text = has_stopped_waiting()          ? std::string(stopped_waiting)
+                      : code == somebody_should_look ? "ended with a warning"
+                                                     : "",
               .since_ms = typed.at_ms});
   return code;
 }

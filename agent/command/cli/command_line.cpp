@@ -13,6 +13,7 @@
 #include "agent/command/cli/commands/drain.hpp"
 #include "agent/command/cli/commands/examine.hpp"
 #include "agent/command/cli/commands/explain.hpp"
+#include "agent/command/cli/commands/follow.hpp"
 #include "agent/command/cli/commands/forget.hpp"
 #include "agent/command/cli/commands/guard.hpp"
 #include "agent/command/cli/commands/help.hpp"
@@ -26,6 +27,7 @@
 #include "agent/command/cli/commands/plan.hpp"
 #include "agent/command/cli/commands/power.hpp"
 #include "agent/command/cli/commands/prepare_boot.hpp"
+#include "agent/command/cli/commands/rebalance.hpp"
 #include "agent/command/cli/commands/reconcile.hpp"
 #include "agent/command/cli/commands/records.hpp"
 #include "agent/command/cli/commands/report.hpp"
@@ -61,7 +63,8 @@ std::vector<Subcommand> add_all_commands(CLI::App& app, ServiceMain service) {
                          add_leave_command,      add_watch_command,    add_prepare_boot_command,
                          add_history_command,    add_examine_command,  add_rule_command,
                          add_set_command,        add_capacity_command, add_report_command,
-                         add_jobs_command,       add_nodes_command,    add_guard_command}) {
+                         add_jobs_command,       add_nodes_command,    add_guard_command,
+                         add_rebalance_command,  add_follow_command}) {
     all.push_back(add(app));
   }
   all.push_back(add_attend_command(app, service));

@@ -115,6 +115,21 @@ TEST_F(XvmTest, AdoptsAGuestThatWasStartedByHand) {
   EXPECT_EQ(xvm({"status", "r"}).code, 0);
 }
 
+TEST_F(XvmTest, SaysInJsonWhetherItHasChangedAnything) {
+  const auto changes = [this](const char* option) {
+    const Said said =
+        xvm({"adopt", "r", "--config", path_ + "/config", "--node", "n1", "--json", option});
+    EXPECT_EQ(said.code, 0) << said.errors;
+    return nlohmann::json::parse(said.out)["changed"].get<bool>();
+  };
+  EXPECT_FALSE(changes("--dry-run"));
+  EXPECT_TRUE(changes("--timeout=1min"));
+  EXPECT_FALSE(changes("--timeout=2,5 s"));
+  EXPECT_THAT(
+      nlohmann::json::parse(xvm({"adopt", "none", "--json"}).out)["error"].get<std::string>(),
+      HasSubstr("none"));
+}
+
 // DOMAIN is a file, and no method ever looked into it on this node.
 TEST_F(XvmTest, AdoptsAGuestThatItKnowsByItsFileOnly) {
   put("test.xml",

@@ -108,8 +108,8 @@ std::string objection_to_switching_on(const CibSnapshot& s, const jobs::Plan& pl
   for (jobs::Resource r = 0; r < plan.size() && !s.has_capacity; ++r) {
     if (plan[r].stops_on == 0 || s.plan[r].stops_on != 0) continue;
     return fmt::format(
-        "Pacemaker would {} {} for the new capacity; nothing was changed. See crm_simulate "
-        "--live-check --show-utilization",
+        "Pacemaker would {} {} for the new capacity; nothing was changed. Migrate a guest away "
+        "from its node, or add --overcommit; xvm capacity shows the amounts",
         plan[r].starts_on == 0 ? "stop" : "move", s.id_of(r));
   }
   return {};

@@ -94,22 +94,35 @@ class DefinitionCommand {
     return {false, fmt::format("{}: {}", p_.resource, why)};
   }
 
+  DefinitionEnd would(std::string_view action) const {
+    return {true, fmt::format("{}: would {}. Dry run: nothing was changed.", p_.resource, action)};
+  }
+
+  static DefinitionEnd with_changed_files(std::string message) {
+    return {.is_done = true, .message = std::move(message), .has_changed_files = true};
+  }
+
   DefinitionEnd choose_firmware() const {
     if (host_ != NodeId::none)
       return refuse(fmt::format("it is active on {}; nothing was changed", p_.name_of(host_)));
+    if (order_.only_checks)
+      return would(order_.uses_firmware ? "use this node's firmware files"
+                                        : "accept an old or blank TPM");
     const Checked<std::string> chosen =
         (order_.uses_firmware ? use_own_firmware : accept_tpm_loss)(p_, t_, current_);
     if (!chosen) return refuse(chosen.error().text);
-    return {true, fmt::format("{}: it will boot with {}. If the cluster has given up on it, start "
-                              "it (xvm start, clrg online)",
-                              p_.resource, *chosen)};
+    return with_changed_files(
+        fmt::format("{}: it will boot with {}. If the cluster has given up on it, start "
+                    "it (xvm start, clrg online)",
+                    p_.resource, *chosen));
   }
 
   DefinitionEnd discard_firmware() const {
+    if (order_.only_checks) return would("stop reporting the firmware files that were kept");
     const Checked<std::string> paths = discard_superseded(p_, answering_nodes(t_));
     if (!paths) return refuse(paths.error().text);
-    return {true,
-            fmt::format("{}: it keeps its present state; you can delete {}", p_.resource, *paths)};
+    return with_changed_files(
+        fmt::format("{}: it keeps its present state; you can delete {}", p_.resource, *paths));
   }
 
   DefinitionEnd use_file() {
@@ -157,6 +170,8 @@ class DefinitionCommand {
 
   DefinitionEnd handle_edit() {
     const std::vector<UnappliedEdit> edits = open_edits(p_, t_, read_edits(p_));
+    if (edits.empty() && order_.discards_edit)
+      return {true, p_.resource + ": no node has an unapplied edit"};
     if (edits.empty()) {
       return refuse("no node has an unapplied edit; an edited file is applied with --use FILE");
     }
@@ -167,10 +182,13 @@ class DefinitionCommand {
                       edit.node, p_.resource));
     }
     if (order_.shows_edit) return {true, "", edit.definition};
+    if (order_.only_checks && order_.discards_edit)
+      return would("discard the edit from " + edit.node);
     DefinitionEnd end{true,
                       fmt::format("{}: the edit from {} is discarded", p_.resource, edit.node)};
     if (order_.uses_edit) end = use(edit.definition, "the edit from " + edit.node, "");
-    const std::string trouble = end.is_done ? forget_edit(p_, edit) : "";
+    end.has_changed_files = end.is_done && !order_.only_checks;
+    const std::string trouble = end.has_changed_files ? forget_edit(p_, edit) : "";
     return trouble.empty() ? end : refuse("cannot remove the record of the edit: " + trouble);
   }
 
@@ -287,6 +305,8 @@ class DefinitionCommand {
   }
 
   DefinitionEnd choose(const std::string& definition, const std::string& hash) {
+    if (order_.only_checks)
+      return would("boot with " + list_of_disks(disks_written_by(definition)));
     // For its snapshots.
     if (ruling_.source == definitions::Source::hypervisor) {
       (void)save_definition(p_, Occasion::save, ruling_.from);

@@ -20,19 +20,21 @@ struct DefinitionOrder {
   bool uses_edit = false;
   bool discards_edit = false;
   bool forces = false;  // although it names a disk that the guest has left
+  bool only_checks = false;
   // With `file`:
   std::string origin{};    // what messages call it; empty: its path
   std::string replaces{};  // the definition that was edited, which must still be the current one
   bool keeps_name = false;
-  bool only_checks = false;
+
   std::vector<std::string> uris{};  // of the nodes, whose other guests must keep their disks
 };
 
 struct DefinitionEnd {
   bool is_done = false;
-  std::string message{};     // one line
-  std::string definition{};  // to print as it is
-  bool is_conflict = false;  // DefinitionOrder::replaces is no longer current
+  std::string message{};           // one line
+  std::string definition{};        // to print as it is
+  bool is_conflict = false;        // DefinitionOrder::replaces is no longer current
+  bool has_changed_files = false;  // of the firmware, or the record of an edit
 };
 
 DefinitionEnd obey_definition_order(const DefinitionPlaces& places, const DefinitionOrder& order);

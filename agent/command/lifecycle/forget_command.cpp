@@ -21,6 +21,7 @@
 #include "agent/pacemaker/client.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "agent/system/process/command_run.hpp"
+#include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 
@@ -324,7 +325,7 @@ Failures remove_stored(const DefinitionPlaces& p, bool has_heir) {
   return failures;
 }
 
-HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
+HandEnd forget_resource(const Options& o, std::int64_t patience_ms, bool is_dry_run) {
   const auto refuse = [&](const std::string& why) {
     return HandEnd{refused_or_failed,
                    fmt::format("{}: {}; nothing was removed\n", o.resource, why)};
@@ -341,6 +342,7 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   if (s.cluster == "Pacemaker" && is_named_by_a_resource(p.state->folder().path())) {
     return refuse("another resource may use a file in " + p.state->folder().path());
   }
+  if (is_dry_run) return dry_run_of(o, "remove its stored definitions and records");
   p.resource->key = {s.uuid, s.domain};
   Hypervisors hypervisors(*p.resource, make_hypervisor);
   const DefinitionPlaces places =
@@ -353,6 +355,7 @@ HandEnd forget_resource(const Options& o, std::int64_t patience_ms) {
   if (const std::string why = remove_records(places, !heir.empty()); !why.empty()) {
     return refuse(why);
   }
+  note_change();
   const Failures failures = remove_stored(places, !heir.empty());
   std::string text = fmt::format("{}: its stored definitions and records are {}removed\n",
                                  o.resource, failures.empty() ? "" : "partly ");

@@ -25,6 +25,6 @@ std::string obstacle_to_forgetting(const Situation& deleted, bool has_heir);
 // stays for an heir. Returns a line for each failure.
 std::vector<std::string> remove_stored(const DefinitionPlaces& places, bool has_heir);
 
-HandEnd forget_resource(const Options& options, std::int64_t patience_ms);
+HandEnd forget_resource(const Options& options, std::int64_t patience_ms, bool is_dry_run = false);
 
 }  // namespace xvm::agent

@@ -10,6 +10,7 @@
 #include "agent/system/config/config.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/process/background_call.hpp"
+#include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <pthread.h>
@@ -62,7 +63,15 @@ Schedule LivePacemaker::forecast(const std::string& configuration) {
 }
 
 std::string LivePacemaker::change(const CibPlanner& plan, const Retry& retry) {
-  return change_cib(places_.crm.within(30'000), plan, retry);
+  bool writes = false;
+  const auto noting = [&] {
+    NextCib next = plan();
+    writes |= !next.configuration.empty();
+    return next;
+  };
+  std::string trouble = change_cib(places_.crm.within(30'000), noting, retry);
+  if (writes && trouble.empty()) note_change();
+  return trouble;
 }
 
 std::string LivePacemaker::look_again(const std::vector<std::string>& resources) {

@@ -2,7 +2,6 @@
 
 #include "agent/command/operations/manual_actions.hpp"
 #include "agent/guest/control/method_budget.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/resource_setup.hpp"
 #include "agent/guest/control/shared_definition.hpp"
 #include "agent/guest/control/succession.hpp"
@@ -15,9 +14,11 @@
 #include "agent/pacemaker/cibadmin.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/system/config/config.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/config/value_checks.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "agent/system/process/command_run.hpp"
+#include "agent/system/terminal/terminal.hpp"
 #include "model/identity/succession.hpp"
 #include "model/records/claim_record.hpp"
 
@@ -98,7 +99,8 @@ std::string move_definition(const Prepared& p, const std::string& after) {
 
 }  // namespace
 
-HandEnd move_records(const Options& o, const std::string& to, const HostPrograms& programs) {
+HandEnd move_records(const Options& o, const std::string& to, const HostPrograms& programs,
+                     bool is_dry_run) {
   const bool to_cluster = to == "cluster";
   std::string folder;
   if (!to_cluster) {
@@ -124,6 +126,8 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
   if (const std::string why = why_restarted(o.resource, programs); !why.empty()) {
     return refuse_to_move(why + "; nothing was done");
   }
+  if (is_dry_run)
+    return dry_run_of(o, "move its records to " + place_of_records(after, o.resource));
   const NewestClaimFile moved = place.take_over(from);
   if (!moved.status) return refuse_to_move(moved.status.text + "; the records were not moved");
   if (const auto blind =
@@ -141,6 +145,7 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
     return refuse_to_move(
         fmt::format("cannot change the parameter admin: {}; the records were not moved", set.note));
   }
+  note_change();
   // A method that began before may have claimed the guest in the old place, and still needs it.
   if (const std::string why = await_settled(from); !why.empty()) {
     return {somebody_should_look,
@@ -159,7 +164,7 @@ HandEnd move_records(const Options& o, const std::string& to, const HostPrograms
               retired.ok() ? std::string() : "; remove those that are left: " + retired.text)};
 }
 
-HandEnd reset_records(const Options& o) {
+HandEnd reset_records(const Options& o, bool is_dry_run) {
   const Prepared p = prepare_resource(o);
   if (!p.errors.empty()) return refuse_to_move(p.errors.front());
   const Resource& r = *p.resource;
@@ -177,11 +182,14 @@ HandEnd reset_records(const Options& o) {
     }
   }
   const AdminFolder admin(r.config.admin, r.name);
+  if (is_dry_run) return dry_run_of(o, "remove its claim");
+  const NewestClaimFile newest = admin.read_newest_claim();
   const std::string former = claimed.uuid.empty() ? "damaged" : claimed.uuid;
   FileStatus removed =
       is_in_cluster(r.config.admin) ? admin.retire() : set_exports_aside(admin.path(), "");
   if (removed && !is_in_cluster(r.config.admin)) removed = set_claims_aside(admin.path(), former);
   if (!removed) return refuse_to_move(removed.text);
+  if (!newest.status || newest.epoch != 0) note_change();
   return {all_is_well,
           fmt::format("{}: its claim is removed; its next start asks every node\n", r.name)};
 }

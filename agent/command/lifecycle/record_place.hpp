@@ -14,9 +14,10 @@
 namespace xvm::agent {
 
 // `to`: "cluster", or the folder.
-HandEnd move_records(const Options& options, const std::string& to, const HostPrograms& programs);
+HandEnd move_records(const Options& options, const std::string& to, const HostPrograms& programs,
+                     bool is_dry_run = false);
 
 // Removes the claim, unless it names a node where the guest may be active.
-HandEnd reset_records(const Options& options);
+HandEnd reset_records(const Options& options, bool is_dry_run = false);
 
 }  // namespace xvm::agent

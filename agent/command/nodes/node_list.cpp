@@ -3,7 +3,7 @@
 #include "agent/cluster/ocf/guest_attribute.hpp"
 #include "agent/command/nodes/reboot_safety.hpp"
 #include "agent/command/status/text_table.hpp"
-#include "agent/guest/control/node_names.hpp"
+#include "agent/guest/history/causes.hpp"
 #include "agent/guest/history/history_text.hpp"
 #include "agent/pacemaker/job_mark.hpp"
 #include "model/text/foreign_text.hpp"
@@ -38,35 +38,8 @@ std::string reason_among(const std::vector<std::string>& words) {
   return {};
 }
 
-bool is_command_for(const HistoryRecord& record, std::string_view verb, const std::string& node) {
-  const auto names_it = [&](const std::string& before, const std::string& word) {
-    return before != "--reason" && word == node;
-  };
-  return record.type == EventType::command && !record.words.empty() &&
-         record.words.front() == verb &&
-         std::ranges::adjacent_find(record.words, names_it) != record.words.end();
-}
-
-bool was_refused(const HistoryRecord& command, const std::vector<HistoryRecord>& history) {
-  return std::ranges::any_of(history, [&](const HistoryRecord& end) {
-    return end.type == EventType::command_failed && end.node == command.node &&
-           end.since_ms == command.at_ms && end.text.empty();
-  });
-}
-
-// The first drain or standby since the last end of one. A node notes its standby anew at each boot.
 void add_drain(const std::vector<HistoryRecord>& history, ListedNode& node) {
-  const HistoryRecord* first = nullptr;
-  for (const HistoryRecord& record : history) {
-    const bool is_own = same_node(record.node, node.name);
-    if ((is_own && record.type == EventType::unstandby) ||
-        is_command_for(record, "undrain", node.name))
-      first = nullptr;
-    if (first != nullptr) continue;
-    if ((is_own && record.type == EventType::standby) ||
-        (is_command_for(record, "drain", node.name) && !was_refused(record, history)))
-      first = &record;
-  }
+  const HistoryRecord* first = beginning_of_drain(history, node.name);
   if (first == nullptr) return;
   node.drained_ms = first->at_ms;
   node.drained_by = first->actor;
@@ -82,10 +55,6 @@ std::string drain_text(const ListedNode& node) {
 
 }  // namespace
 
-bool ListedNode::needs_attention() const {
-  return !faults.empty() || state == "offline" || state == "unclean";
-}
-
 ListedNode list_node(const NodeGuests& there, const Schedule& cluster, const std::string& votes,
                      const std::vector<HistoryRecord>& history) {
   const CrmNode& seen = *cluster.status.node(there.node);
@@ -99,7 +68,8 @@ ListedNode list_node(const NodeGuests& there, const Schedule& cluster, const std
   for (const CrmResource& resource : cluster.status.resources) {
     if (!resource.is_on(seen.name)) continue;
     has_resources = true;
-    if (resource.is_guest() && !there.is_complete) node.guests.push_back(resource.id);
+    if (resource.is_guest() && !(there.is_complete && there.is_asked))
+      node.guests.push_back(resource.id);
   }
   std::ranges::sort(node.guests);
   node.guests.erase(std::unique(node.guests.begin(), node.guests.end()), node.guests.end());
@@ -127,7 +97,7 @@ std::string to_text(const NodeList& list) {
     const auto note = [&](const std::string& line) {
       notes += text::one_line(node.name + ": " + line) + "\n";
     };
-    std::ranges::for_each(node.faults, note);
+    for (const ClusterProblem& one : node.problems) notes += text::one_line(one.text) + "\n";
     if (node.state != "standby" && node.state != "offline") continue;
     for (const std::string& obstacle : node.obstacles) note("not safe to reboot: " + obstacle);
   }

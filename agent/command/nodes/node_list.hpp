@@ -2,6 +2,7 @@
 #pragma once
 
 #include "agent/cluster/storage/guests_on_storage.hpp"
+#include "agent/cluster/survey/problem.hpp"
 #include "agent/guest/history/history_record.hpp"
 #include "agent/pacemaker/schedule.hpp"
 #include "model/text/json.hpp"
@@ -23,11 +24,11 @@ struct ListedNode {
   std::vector<std::string> guests{};  // by resource; an unprotected one by its name
   std::uint64_t guest_memory_mib = 0;
   std::optional<std::uint64_t> memory_mib{};
-  std::vector<std::string> faults{};
+  Problems problems{};  // with its faults and failed storage
   bool is_safe_to_reboot = false;
   std::vector<std::string> obstacles{};  // to a reboot
 
-  bool needs_attention() const;
+  bool needs_attention() const { return !problems.empty(); }
 };
 
 struct NodeList {
@@ -35,7 +36,7 @@ struct NodeList {
   std::vector<ListedNode> nodes{};
 };
 
-// Without its memory and faults. `votes`: see ask_quorum().
+// Without its memory and problems. `votes`: see ask_quorum().
 ListedNode list_node(const NodeGuests& there, const Schedule& cluster, const std::string& votes,
                      const std::vector<HistoryRecord>& history);
 
@@ -54,7 +55,7 @@ struct xvm::json::Shape<xvm::agent::ListedNode> {
                                      Field{"guests"sv, &T::guests},
                                      Field{"guest_memory_mib"sv, &T::guest_memory_mib},
                                      Field{"memory_mib"sv, &T::memory_mib},
-                                     Field{"faults"sv, &T::faults},
+                                     Field{"problems"sv, &T::problems},
                                      Field{"safe_to_reboot"sv, &T::is_safe_to_reboot},
                                      Field{"obstacles"sv, &T::obstacles}};
 };

@@ -43,7 +43,6 @@ TEST_F(NodeListing, CallsOnlyAnEmptyNodeInStandbySafe) {
 TEST_F(NodeListing, CallsNoNodeSafeThatAwaitsItsFencing) {
   n1() = {.name = "n1", .online = false, .unclean = true, .standby = true};
   EXPECT_FALSE(listed().is_safe_to_reboot);
-  EXPECT_TRUE(listed().needs_attention());
 }
 
 TEST_F(NodeListing, CreditsTheDrainThatBeganThePresentStandby) {

@@ -2,6 +2,7 @@
 
 #include "agent/cluster/ocf/memory_report.hpp"
 #include "agent/cluster/survey/cluster_sight.hpp"
+#include "agent/cluster/survey/host_problems.hpp"
 #include "agent/command/check/quorum_votes.hpp"
 #include "agent/command/nodes/reboot_safety.hpp"
 #include "agent/guest/history/history_log.hpp"
@@ -14,19 +15,6 @@ namespace xvm::agent {
 namespace {
 
 constexpr std::uint32_t survey_timeout_ms = 10'000;
-
-// Those that any guest would meet there.
-std::vector<ReportedFault> faults_for_guests(CrmMon& cluster, const std::string& node) {
-  std::vector<ReportedFault> all;
-  for (const CrmResource& guest : cluster.status().resources) {
-    if (!guest.is_guest()) continue;
-    for (ReportedFault& one : cluster.faults_of(node, guest.id)) {
-      if (std::ranges::count(all, one.text, &ReportedFault::text) == 0)
-        all.push_back(std::move(one));
-    }
-  }
-  return all;
-}
 
 }  // namespace
 
@@ -44,6 +32,7 @@ std::optional<NodeList> ask_nodes(const std::string& state_folder) {
   const std::string votes = ask_quorum(survey_timeout_ms);
   const std::vector<HistoryRecord> history = HistoryLog::of(state_folder).read();
   const auto memory = read_memory_reports(memory_attribute(crm).read().all);
+  const Problems problems = host_problems(with_failures, state_folder);
   NodeList list{.is_quorate = with_failures.status().is_quorate == true};
   for (std::future<NodeGuests>& answer : asked) {
     ListedNode& node = list.nodes.emplace_back(list_node(answer.get(), cluster, votes, history));
@@ -52,8 +41,8 @@ std::optional<NodeList> ask_nodes(const std::string& state_folder) {
       for (const auto& [pool, amount] : report->second.huge_pages) total += amount;
       node.memory_mib = static_cast<std::uint64_t>(total);
     }
-    for (ReportedFault& one : faults_for_guests(with_failures, node.name))
-      node.faults.push_back(std::move(one.text));
+    std::ranges::copy_if(problems, std::back_inserter(node.problems),
+                         [&](const ClusterProblem& one) { return one.node == node.name; });
   }
   return list;
 }

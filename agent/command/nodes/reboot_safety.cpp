@@ -34,7 +34,11 @@ std::string loss_of_quorum(const std::string& node, const CrmStatus& status,
     if (leaves && hosts.contains(other.name)) drained.push_back(other.name);
     is_any_left |= !leaves || drains.contains(other.name);
   }
-  if (!is_any_left || !quorum_may_need(votes, node, drained)) return {};
+  if (!is_any_left || status.node(node) == nullptr || status.node(node)->online != true) return {};
+  if (votes_in(votes).members.empty())
+    return "corosync-quorumtool does not tell whether the quorum needs " + node +
+           ": run this on a cluster node";
+  if (!quorum_may_need(votes, node, drained)) return {};
   if (quorum_may_need(votes, node))
     return "without " + node + " the cluster loses quorum, and may stop all guests";
   return fmt::format(
@@ -66,7 +70,15 @@ std::vector<RebootObstacle> reboot_obstacles(const NodeGuests& there, const Sche
     all.push_back(
         {fmt::format("guest {} is not protected, and stays on {}", name, there.node), true});
   }
-  if (!there.is_complete && members_for_guests(cib).contains(there.node)) {
+  // Guests can run on a host whose Pacemaker has stopped.
+  const bool only_votes =
+      cluster.status.is_member(there.node) && !members_for_guests(cib).contains(there.node);
+  if (!only_votes && !there.is_asked) {
+    all.push_back(
+        {fmt::format("with peer_uri=none, only {0} knows whether it runs guests: run this on {0}",
+                     there.node),
+         true});
+  } else if (!only_votes && !there.is_complete) {
     all.push_back(
         {fmt::format("libvirt on {} does not answer, so guests may be running there", there.node),
          true});

@@ -67,11 +67,17 @@ TEST_F(RebootSafety, GoesByWhatTheHypervisorRuns) {
                                        FieldsAre(HasSubstr("build is not protected"), true)));
 }
 
-TEST_F(RebootSafety, TakesASilentHypervisorForEmptyOnlyIfItsNodeIsOffline) {
+TEST_F(RebootSafety, TakesNoSilentHypervisorForEmpty) {
   there.is_complete = false;
   EXPECT_THAT(obstacles(), ElementsAre(FieldsAre(HasSubstr("does not answer"), true)));
   cluster.status.nodes[1].online = false;
-  EXPECT_THAT(obstacles(), IsEmpty());
+  EXPECT_THAT(obstacles(), testing::SizeIs(1));
+}
+
+TEST_F(RebootSafety, CountsTheNodesIfCorosyncDoesNotTellTheVotes) {
+  quorum.clear();
+  cluster.status.nodes[0].standby = true;
+  EXPECT_THAT(obstacles(), testing::SizeIs(1));
 }
 
 }  // namespace

@@ -13,6 +13,7 @@ xvm_room(agent_operations
     outcome.cpp
     plan_text.cpp
     power_cuts.cpp
+    rebalance_operation.cpp
     rule_operations.cpp
     switch_over.cpp
   LINKS xvm_agent_access xvm_agent_host xvm_agent_status xvm_agent_terminal)
@@ -27,6 +28,7 @@ xvm_test(agent_operations_test PARTS 4
     migration_cancel_test.cpp
     node_operations_test.cpp
     power_cuts_test.cpp
+    rebalance_operation_test.cpp
     rule_operations_test.cpp
     short_memory_test.cpp
     switch_over_test.cpp

@@ -2,6 +2,7 @@
 
 #include "agent/guest/definitions/announcement.hpp"
 #include "agent/guest/definitions/keeper.hpp"
+#include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>
 #include <spawn.h>
@@ -65,6 +66,16 @@ std::string fault_of_save(const DefinitionPlaces& p) {
 
 }  // namespace
 
+int check_announcement(const DefinitionPlaces& p, const Complain& complain) {
+  const TakenCensus t = take_census(p, definitions::Occasion::watch, p.self, Scope::every_node);
+  if (!is_active(t.looks[index(p.self)].seen)) {
+    complain(p.resource + ": cannot announce the change: the guest is not seen on this node");
+    return change_not_announced;
+  }
+  print(p.resource + ": the change can be announced. Dry run: the command was not run.\n");
+  return all_is_well;
+}
+
 int run_announced(const DefinitionPlaces& p, const std::vector<std::string>& command,
                   const Complain& complain) {
   std::string refusal;
@@ -72,7 +83,10 @@ int run_announced(const DefinitionPlaces& p, const std::vector<std::string>& com
   {
     const Announcement announcement(p.own());
     refusal = announcement.status() ? fault_of_save(p) : announcement.status().text;
-    if (refusal.empty()) code = run_in_foreground(command, complain);
+    if (refusal.empty()) {
+      note_change();
+      code = run_in_foreground(command, complain);
+    }
   }
   // Also after a refusal: some nodes may have heard the announcement.
   const std::string fault = fault_of_save(p);

@@ -15,6 +15,10 @@ namespace xvm::agent {
 inline constexpr int change_not_confirmed = 124;
 inline constexpr int change_not_announced = 125;
 
+// The dry run: whether the guest runs on this node.
+int check_announcement(const DefinitionPlaces& places,
+                       const std::function<void(const std::string&)>& complain);
+
 int run_announced(const DefinitionPlaces& places, const std::vector<std::string>& command,
                   const std::function<void(const std::string&)>& complain);
 

@@ -72,6 +72,7 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
     if (!edits) return edits.error();
     change.edits = std::move(*edits);
   }
+  if (change.command == jobs::Command::rebalance) controller_.read_balance_facts();
   plan_ = plan_change(s, change);
   planned_guests_.clear();
   for (const jobs::Resource r : plan_.guests) planned_guests_.push_back(s.id_of(r));
@@ -185,7 +186,7 @@ void ClusterOperation::tell_progress(const ResourceNames& resources, bool is_slo
     ResourceOutcome now = state_of(resource);
     if (now.state == "held") {
       now = {resource, is_ours(status_of(resource).hold)
-                           ? "held after a migration that failed or was cancelled"
+                           ? "held until the service has checked where it belongs"
                            : "held with another guest"};
     }
     if (now.state == "migrating") now.node.clear();
@@ -237,6 +238,7 @@ bool ClusterOperation::follow(const ResourceNames& resources,
     if (trouble.empty() && is_over()) return true;
     tell_progress(resources, has_passed(is_slow_from));
     if (!has_passed(deadline_)) continue;
+    has_stopped_waiting() |= outcome.has_changed;
     outcome.error =
         trouble.empty()
             ? fmt::format("Pacemaker is still busy after {} s, and goes on; see xvm status",

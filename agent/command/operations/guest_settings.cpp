@@ -6,13 +6,14 @@
 #include "agent/cluster/placement/priority_edits.hpp"
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/command/operations/rule_operations.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/resource_history.hpp"
 #include "agent/pacemaker/rules.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "model/settings/recommended_settings.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <fmt/format.h>
 #include <unistd.h>
@@ -90,13 +91,22 @@ std::string_view allowed_instead(ValueType type, const std::string& value) {
     case ValueType::duration: return seconds ? "" : "a time such as 600s or 1h";
     case ValueType::timeout:
       return seconds >= 20U && seconds <= 86'400U ? "" : "a time from 20s to 24h";
-    case ValueType::truth:
-      return std::set<std::string>{"true", "false", "yes", "no", "on", "off"}.contains(value)
-                 ? ""
-                 : "true, false";
+    case ValueType::truth: return text::parse_boolean(value) ? "" : "true, false";
     case ValueType::parameter: break;
   }
   return "";
+}
+
+// Pacemaker itself reads these settings, and would take "1h30m" for an hour. Returns what is wrong.
+std::string respell_for_pacemaker(ValueType type, std::string& value) {
+  if (const auto is_on = text::parse_boolean(value); is_on && type == ValueType::truth)
+    value = *is_on ? "true" : "false";
+  if (value.empty() || (type != ValueType::duration && type != ValueType::timeout)) return {};
+  const text::Amount ms = text::parse_duration_ms(value);
+  if (!ms) return ms.error();
+  const std::uint64_t seconds = (*ms + 999) / 1'000;
+  if (pacemaker::seconds_of(value) != seconds) value = fmt::format("{}s", seconds);
+  return {};
 }
 
 std::string fault_of_value(const KnownSetting& setting, const std::string& value) {
@@ -136,7 +146,9 @@ Checked<placement::Edits, std::string> edits_of(const std::string& resource,
       return unless_known("setting", name, names);
     }
     if (name == word) return fmt::format("write {0}=VALUE, or {0}= for its default", name);
-    const std::string value = word.substr(name.size() + 1);
+    std::string value = word.substr(name.size() + 1);
+    if (const std::string fault = respell_for_pacemaker(setting->type, value); !fault.empty())
+      return fmt::format("{}: {}", setting->name, fault);
     if (std::string fault = fault_of_value(*setting, value); !fault.empty()) return fault;
     std::erase_if(edits.attributes, [&](const Attribute& a) { return a.name == setting->key(); });
     edits.attributes.push_back(

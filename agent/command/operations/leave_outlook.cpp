@@ -2,10 +2,10 @@
 
 #include "agent/cluster/survey/questions.hpp"
 #include "agent/cluster/survey/survey.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/node/hold.hpp"
 

@@ -211,12 +211,22 @@ std::string next_step(const Situation& s, const NodeSituation& own) {
 
 }  // namespace
 
-HandEnd reconcile(const Options& o) {
-  const std::string obstacle = who_is_in_the_way(o);
-  return obstacle.empty() ? run_method(o, Method::reconcile) : refuse(obstacle);
+HandEnd dry_run_of(const Options& o, std::string_view action) {
+  return {all_is_well,
+          fmt::format("{}: would {}. Dry run: nothing was changed.\n", o.resource, action)};
 }
 
-HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostPrograms& programs) {
+HandEnd reconcile(const Options& o, bool is_dry_run) {
+  const std::string obstacle = who_is_in_the_way(o);
+  if (!obstacle.empty()) return refuse(obstacle);
+  return is_dry_run
+             ? dry_run_of(o,
+                          "finish any interrupted migration, and remove any stale definition here")
+             : run_method(o, Method::reconcile);
+}
+
+HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostPrograms& programs,
+                       bool is_dry_run) {
   if (cluster_commands_present(o.cluster_commands)) {
     return refuse(
         fmt::format("{}: the Resource Group Manager shuts its guests down itself: clrg "
@@ -233,10 +243,11 @@ HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostProg
                   : "Pacemaker manages it and would start it again: set its target-role to "
                     "Stopped instead"));
   }
+  if (is_dry_run) return dry_run_of(o, "be shut down, if it runs on this node");
   return run_method(o, Method::stop, timeout_ms);
 }
 
-HandEnd adopt(const Options& o, std::int64_t patience_ms) {
+HandEnd adopt(const Options& o, std::int64_t patience_ms, bool is_dry_run) {
   if (const std::string method = who_is_in_the_way(o); !method.empty()) return refuse(method);
   const Situation s = survey({o}, patience_ms).front();
   if (!s.errors.empty()) return refuse(s.errors.front());
@@ -246,6 +257,7 @@ HandEnd adopt(const Options& o, std::int64_t patience_ms) {
     return refuse(why + "; nothing was done");
   }
   const bool is_off = classify(own->seen) == Seen::defined;
+  if (is_dry_run) return dry_run_of(o, is_off ? "save its definition" : "claim it for this node");
   // A start that finds the guest executing takes it as it is: claim, export, nothing else.
   Options start = o;
   start.adopts = true;

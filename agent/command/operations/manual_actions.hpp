@@ -22,12 +22,15 @@ struct HandEnd {
   std::string text{};  // whole lines
 };
 
-HandEnd reconcile(const Options& options);
-HandEnd adopt(const Options& options, std::int64_t patience_ms);
+// "web: would ACTION. Dry run: ..."
+HandEnd dry_run_of(const Options& options, std::string_view action);
+
+HandEnd reconcile(const Options& options, bool is_dry_run = false);
+HandEnd adopt(const Options& options, std::int64_t patience_ms, bool is_dry_run = false);
 
 // Shuts the guest down on this node as a stop of Pacemaker does, where Pacemaker does not: it has
 // stopped, or the guest is unmanaged or blocked.
 HandEnd shut_down_here(const Options& options, std::int64_t timeout_ms,
-                       const HostPrograms& programs);
+                       const HostPrograms& programs, bool is_dry_run = false);
 
 }  // namespace xvm::agent

@@ -102,13 +102,19 @@ SwitchEnd call_off_by_rgm(const SwitchOrder& order, const MoveUnderWay& move, co
 
 }  // namespace
 
-SwitchEnd call_off(const SwitchOrder& order) {
+SwitchEnd call_off(const SwitchOrder& order, bool is_dry_run) {
   const Prepared p = prepare_resource(order.common);
   if (!p.errors.empty()) return {.error = p.errors.front()};
   const MoveUnderWay move(p, in_seconds(order.timeout_s));
   const std::optional<Claim> claim = move.newest_claim();
   if (!claim) return {.error = "cannot read the claims, so cannot tell whether it is migrating"};
   if (!claim->is_moving()) return {.error = move.name() + " is not migrating: nothing to cancel"};
+  if (is_dry_run) {
+    return {.exit_code = 0,
+            .output = fmt::format("Dry run: the migration of {} to {} would be cancelled.\n",
+                                  move.name(), move.node(claim->other)),
+            .has_changed = false};
+  }
   return cluster_commands_present(order.common.cluster_commands)
              ? call_off_by_rgm(order, move, *claim)
              : call_off_by_pacemaker(order, move, *claim);

@@ -13,6 +13,6 @@ namespace xvm::agent {
 // keeps the cluster manager from shutting the guest down for it: Pacemaker leaves the resource
 // alone until it has looked again, and for good where it would move the guest at once (a node in
 // standby); the stop of the Resource Group Manager finds a hint that the guest is to stay.
-SwitchEnd call_off(const SwitchOrder& order);
+SwitchEnd call_off(const SwitchOrder& order, bool is_dry_run = false);
 
 }  // namespace xvm::agent

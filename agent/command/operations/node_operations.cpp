@@ -237,6 +237,18 @@ void retry_failed_resources(ClusterOperation& operation, const std::string& node
   // Like a change of the configuration, it would abort a transition in mid-migration.
   if (failed.empty() || !operation.follow({}, [&] { return takes_change(operation.snapshot()); }))
     return;
+  const CibSnapshot& s = operation.snapshot();
+  std::vector<jobs::Resource> positions;
+  for (const std::string& resource : failed) {
+    if (const auto r = s.find(resource)) positions.push_back(*r);
+  }
+  if (!may_retry_on(s, positions, s.node_called(node)) || !s.error().empty()) {
+    operation.outcome.warnings.push_back(fmt::format(
+        "{0} is not retried on {1}, because Pacemaker might reboot a guest for it. To accept that: "
+        "crm_resource --cleanup --node {1}",
+        fmt::join(failed, ", "), node));
+    return;
+  }
   for (const std::string& resource : failed) (void)crm.within(30'000).clean_up(resource, node);
   // It may fail again before anybody has seen the failure gone.
   const Deadline is_cleared_by = in_seconds(5);
@@ -253,27 +265,6 @@ std::vector<std::string> lasting_faults(const std::string& node, const AskFitnes
     if (fitness.faults.empty() || !fitness.failed_resources.empty() || has_passed(until))
       return std::move(fitness.faults);
   }
-}
-
-// The undrain has removed their marks. Returns why they were not restored.
-std::string remember_as_drained(ClusterOperation& operation, const ResourceNames& guests,
-                                const std::string& node, const CrmClient& crm) {
-  const auto plan = [&]() -> NextCib {
-    if (!operation.read()) return {.refusal = operation.outcome.error};
-    const CibSnapshot& s = operation.snapshot();
-    jobs::Configuration next = s.configuration;
-    for (const std::string& guest : guests) {
-      const auto r = s.find(guest);
-      if (r && operation.node_of(guest) != node && next.resources[*r].drained_from == jobs::no_node)
-        next.resources[*r].drained_from = s.node_called(node);
-    }
-    if (next != s.configuration && !takes_change(s)) return {.waits_for = "Pacemaker is busy"};
-    return s.change_to(next);
-  };
-  return change_cib(crm.within(30'000), plan, [until = in_seconds(60)] {
-    std::this_thread::sleep_for(std::chrono::milliseconds(500));
-    return !has_passed(until);
-  });
 }
 
 // The name of the wrong node must not look like success.
@@ -408,9 +399,8 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
       operation.apply({.command = jobs::Command::undrain, .guests_stay = guests_stay}, {}, node);
   if (!operation.outcome.error.empty()) return operation.outcome;
   const ResourceNames away = operation.planned_guests();
-  ResourceNames sent_away = away;
   for (const jobs::Resource r : operation.plan().staying) {
-    const std::string resource = sent_away.emplace_back(operation.snapshot().id_of(r));
+    const std::string resource = operation.snapshot().id_of(r);
     if (const CibSnapshot& s = operation.snapshot(); s.is_worse_for(r, s.node_called(node))) {
       operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
                                                        resource, node,
@@ -442,8 +432,6 @@ Outcome undrain_node(const std::string& node, bool guests_stay, const OperationO
   const bool is_known = operation.outcome.error.empty() && operation.cluster().is_member(node);
   const auto faults = is_known ? lasting_faults(node, ask_fitness) : std::vector<std::string>();
   if (!faults.empty()) {
-    if (std::string why = remember_as_drained(operation, sent_away, node, order.crm); !why.empty())
-      operation.outcome.warnings.push_back("its guests will not return by themselves: " + why);
     operation.outcome.planned.clear();
     operation.outcome.summary = summary;
     operation.outcome.error =

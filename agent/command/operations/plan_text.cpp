@@ -33,11 +33,6 @@ std::string obstacle_of(const CibSnapshot& s, const jobs::Change& change,
   if (plan.refusal == jobs::Refusal::no_quorum) return refusal_of(plan.refusal, "", "");
   const std::string guest = s.id_of(plan.refused_for);
   if (plan.unhealthy_node != jobs::no_node) {
-    if (plan.unhealthy_node == s.node_of(plan.refused_for)) {
-      return fmt::format("{} cannot migrate from {}, where {}. Nothing was changed", guest,
-                         s.name_of(plan.unhealthy_node),
-                         s.faults_of(plan.refused_for, plan.unhealthy_node));
-    }
     return fmt::format(
         "{} would go to {}, where {}. Nothing was changed; to accept that, add --allow-stop", guest,
         s.name_of(plan.unhealthy_node), s.faults_of(plan.refused_for, plan.unhealthy_node));

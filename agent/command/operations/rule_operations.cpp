@@ -2,10 +2,10 @@
 
 #include "agent/cluster/placement/free_room.hpp"
 #include "agent/cluster/placement/placement_text.hpp"
-#include "agent/cluster/placement/rule_members.hpp"
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/dependencies.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 
 #include <fmt/format.h>
@@ -38,6 +38,7 @@ class RuleEditor {
     Edits edits;
     for (Rule& rule : rules_of(order)) {
       rule.id = id_for(rule);
+      if (std::ranges::count(present_, rule) > 0) continue;
       for (const Rule& old : present_) {
         const bool is_whole = std::ranges::count(present_, old.id, &Rule::id) == 1;
         if (old.id != rule.id && !(old.says_the_same(rule) && is_whole)) continue;
@@ -70,7 +71,7 @@ class RuleEditor {
         ids.push_back(old.id);
       }
     }
-    if (ids.empty()) return std::string("there is no such rule; xvm rule lists them");
+
     return ids;
   }
 
@@ -167,6 +168,21 @@ std::optional<StorageLoss> find_guest_on(const std::vector<pugi::xml_node>& reso
     if (loss.is_certain() && guests.contains(loss.resource)) return std::move(loss);
   }
   return std::nullopt;
+}
+
+// Nothing happens today, but the next standby or failover has no regard for the guest.
+std::string warning_of_removal(const Rule& rule, const CibSnapshot& s,
+                               const FindStorageLosses& find_losses) {
+  if (!rule.is_mandatory || (rule.kind != RuleKind::together && rule.kind != RuleKind::after))
+    return {};
+  const Dependencies known = read_dependencies(s.cib().child("configuration"));
+  const auto loss = find_guest_on(known.primitives_of(rule.partner),
+                                  known.primitives_of(rule.resource), s, find_losses);
+  if (!loss) return {};
+  return fmt::format(
+      "{} has files or devices on {}. Without '{}', Pacemaker may {}", loss->resource,
+      loss->storage, pacemaker::describe(rule),
+      rule.kind == RuleKind::after ? "stop that under it" : "start it on a node that lacks them");
 }
 
 // Such a rule may change nothing today, but the guest could not start again.
@@ -266,6 +282,10 @@ Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
             .lack_on({one.nodes.begin(), one.nodes.end()}, one.resource, places);
     if (!lack.empty()) outcome.warnings.back() += ": " + lack;
   }
+  if (texts.empty()) {
+    outcome.summary = "That rule exists already: nothing was changed.";
+    return outcome;
+  }
   outcome.summary = fmt::format(
       "{} {}.",
       order.is_dry_run ? outcome.summary + " It would add:" : "Added:", fmt::join(texts, "; "));
@@ -277,16 +297,26 @@ Outcome remove_rules(const std::vector<std::string>& ids, const OperationOrder& 
   if (!operation.read()) return operation.outcome;
   std::vector<std::string> known;
   std::vector<std::string> texts;
+  std::vector<std::string> warnings;
   for (const Rule& rule : pacemaker::read_rules(operation.cib().child("configuration"))) {
     known.push_back(rule.id);
-    if (std::ranges::count(ids, rule.id) > 0) texts.push_back(pacemaker::describe(rule));
+    if (std::ranges::count(ids, rule.id) == 0) continue;
+    texts.push_back(pacemaker::describe(rule));
+    if (std::string loss =
+            warning_of_removal(rule, operation.snapshot(), order.find_storage_losses);
+        !loss.empty())
+      warnings.push_back(std::move(loss));
   }
+  // A repeated command succeeds.
   for (const std::string& id : ids) {
-    if (std::string wrong = unless_known("rule", id, known); !wrong.empty())
-      return {.error = std::move(wrong)};
+    if (std::string absent = unless_known("rule", id, known); !absent.empty())
+      warnings.push_back(std::move(absent));
   }
+  if (texts.empty())
+    return {.warnings = warnings, .summary = "There is no such rule: nothing was changed."};
   if (operation.configure([&](const CibSnapshot&) { return Edits{.removed_rules = ids}; }))
     operation.outcome.summary = fmt::format("Removed: {}.", fmt::join(texts, "; "));
+  operation.outcome.warnings = std::move(warnings);
   return operation.outcome;
 }
 

@@ -71,7 +71,7 @@ TEST_F(RuleOperation, KnowsTheSetsOfOtherToolsAndTheNearestName) {
   EXPECT_THAT(add_rule({RuleKind::together, {"db", "web-rs"}}, order).error, HasSubstr("(spread)"));
   EXPECT_THAT(add_rule({RuleKind::apart, {"db", "web-rs"}}, order).error, HasSubstr("stronger"));
   EXPECT_THAT(add_rule({RuleKind::after, {"db", "web-r"}}, order).error, HasSubstr("mean web-rs?"));
-  EXPECT_THAT(remove_rules({"sprea"}, order).error, HasSubstr("mean spread?"));
+  EXPECT_THAT(to_text(remove_rules({"sprea"}, order)), HasSubstr("mean spread?"));
 }
 
 }  // namespace

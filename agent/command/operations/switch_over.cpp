@@ -284,7 +284,8 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
   if (operation.submission() != jobs::Submission::queued &&
       operation.node_of(order.common.resource) == order.target) {
     return {.exit_code = 0,
-            .output = fmt::format("{} is already on {}\n", order.common.resource, order.target)};
+            .output = fmt::format("{} is already on {}\n", order.common.resource, order.target),
+            .has_changed = false};
   }
   SwitchEnd end = follow_migration(operation, order, p, reboots);
   if (end.error.empty()) end.planned = operation.outcome.planned;

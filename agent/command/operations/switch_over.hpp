@@ -37,6 +37,7 @@ struct SwitchEnd {
   std::string output{};  // what it said
   std::string error{};   // one line: it is not there
   std::vector<PlannedAction> planned{};
+  bool has_changed = true;  // unless there is an error
 };
 
 struct Prepared;

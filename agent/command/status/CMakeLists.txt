@@ -1,6 +1,7 @@
 # xvm status, explain, jobs and trace.
 xvm_room(agent_status
   SOURCES
+    cluster_summary.cpp
     guest_places.cpp
     job_list.cpp
     metrics.cpp

@@ -95,7 +95,7 @@ std::string of_guests(const std::vector<Measured>& all) {
   for (const Measured& m : all) {
     const Situation& s = m.situation;
     const Label resource{"resource", s.resource};
-    remarks.add({resource}, s.remarks.size() + s.errors.size());
+    remarks.add({resource}, s.findings.size() + s.errors.size());
     if (!s.errors.empty()) continue;
     for (const NodeSituation& n : s.nodes) {
       if (!n.is_asked) continue;  // it tells of itself
@@ -269,6 +269,45 @@ std::string failure(std::string_view deed, const std::string& path) {
 std::string to_metrics(const std::vector<Measured>& all, std::int64_t now_s) {
   return of_guests(all) + of_storage(all) + of_health(all) + of_records(all) + of_methods(all) +
          of_failures(all) + of_node(all, now_s);
+}
+
+std::string to_metrics(const Problems& problems) {
+  Metric metric("xvm_problem", "gauge", "1 for each problem that xvm status --problems lists.");
+  std::set<std::tuple<ProblemType, std::string, std::string>> series;
+  for (const ClusterProblem& one : problems) {
+    if (!series.emplace(one.type, one.resource, one.node).second) continue;
+    metric.add({{"problem", xvm::to_text(one.type)},
+                {"severity", xvm::to_text(one.severity)},
+                {"resource", one.resource},
+                {"node", one.node}},
+               1);
+  }
+  return metric.text();
+}
+
+std::string to_metrics(const NodeList& list) {
+  constexpr std::uint64_t mib = std::uint64_t{1024} * 1024;
+  Metric quorate("xvm_cluster_quorate", "gauge", "1 while this node's partition has quorum.");
+  Metric state("xvm_node_state", "gauge", "1 for the node's state, as xvm nodes shows it.");
+  Metric guests("xvm_node_guests", "gauge", "Number of guests that the node runs.");
+  Metric used("xvm_node_guest_memory_bytes", "gauge", "Memory of those guests.");
+  Metric memory("xvm_node_memory_bytes", "gauge", "Memory of the node.");
+  Metric safe("xvm_node_safe_to_reboot", "gauge", "1 while a reboot of the node harms no guest.");
+  Metric drained("xvm_node_drained_timestamp_seconds", "gauge",
+                 "When the node was drained, by whom and why.");
+  quorate.add({}, list.is_quorate ? 1 : 0);
+  for (const ListedNode& one : list.nodes) {
+    const Label node{"node", one.name};
+    state.add({node, {"state", one.state}}, 1);
+    guests.add({node}, one.guests.size());
+    used.add({node}, one.guest_memory_mib * mib);
+    if (one.memory_mib) memory.add({node}, *one.memory_mib * mib);
+    safe.add({node}, one.is_safe_to_reboot ? 1 : 0);
+    if (one.drained_ms != 0)
+      drained.add({node, {"user", one.drained_by}, {"reason", one.reason}}, one.drained_ms / 1'000);
+  }
+  return quorate.text() + state.text() + guests.text() + used.text() + memory.text() + safe.text() +
+         drained.text();
 }
 
 std::string write_metrics(const std::string& path, const std::string& text) {

@@ -23,7 +23,7 @@ Measured web() {
       {.node = "n2", .seen = {.activity = Activity::paused, .pause = PauseReason::io_error}}};
   s.claim.claim = {7, ClaimState::held, "n1", {}, false};
   s.exported = {.intact = true, .writer = "n1", .written = "2001-09-09T01:46:40Z"};
-  s.remarks = {"it is paused on n2 (io-error)"};
+  s.findings = {{ProblemType::paused, "it is paused on n2 (io-error)", "n2"}};
   m.tally.methods = {{Method::start, Result::failed, Reason::peer_not_proven, 3, 1'500}};
   m.tally.moves = {.times = 2,
                    .took_ms = 4'000,

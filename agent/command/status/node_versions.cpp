@@ -1,7 +1,7 @@
 #include "agent/command/status/node_versions.hpp"
 
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/store/node_version.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/background_call.hpp"
 
 #include <fmt/format.h>

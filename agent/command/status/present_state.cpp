@@ -38,14 +38,14 @@ std::string present_state(const Situation& s, const History& history, std::strin
       silent.push_back(n.node + ": its service ha-xvm does not answer, so events may be missing");
     }
   }
-  std::vector<std::string> tasks = s.remarks;
+  std::vector<std::string> tasks = texts_of(s.findings);
   if (tasks.empty()) {
     const bool can_start = s.order == Order::disabled && s.cluster == "Pacemaker";
     tasks.push_back(can_start ? "nothing; to start it: xvm start " + text::shell_word(s.resource)
                               : "nothing");
   }
   return headline_of(s) + labelled("placement:", reasons_for_place) + labelled("history:", events) +
-         labelled(s.remarks.empty() ? "to do now:" : "problems:", tasks) +
+         labelled(s.findings.empty() ? "to do now:" : "problems:", tasks) +
          labelled("not asked:", silent);
 }
 

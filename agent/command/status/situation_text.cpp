@@ -1,6 +1,6 @@
 #include "agent/command/status/situation_text.hpp"
 
-#include "agent/cluster/survey/remarks.hpp"
+#include "agent/cluster/survey/guest_problems.hpp"
 #include "agent/command/status/node_versions.hpp"
 #include "agent/command/status/text_table.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
@@ -226,7 +226,7 @@ std::string to_text(const Situation& s, std::string_view now) {
   if (!s.copy.empty()) text += fmt::format("  migrating {}\n", s.copy);
   if (!s.running.empty()) text += fmt::format("  running on this node: {}\n", s.running);
   if (s.cluster.empty()) text += "  no cluster manager answers here\n";
-  for (const std::string& remark : s.remarks) text += "  ! " + as_line(remark) + "\n";
+  for (const ClusterProblem& one : s.findings) text += "  ! " + as_line(one.text) + "\n";
   return text;
 }
 

@@ -51,7 +51,7 @@ Situation night() {
                     .writer = "n1",
                     .written = "2026-12-18T01:50:00Z"},
           .exported = {.intact = true, .writer = "n1", .written = "2026-12-15T01:50:00Z"},
-          .remarks = {"n2: no answer in 2 s"}};
+          .findings = {{ProblemType::node_unreachable, "n2: no answer in 2 s", "n2"}}};
 }
 
 TEST(Status, ShowsAllAtOneLook) {
@@ -89,7 +89,7 @@ TEST(Status, ShowsForeignWordsAsText) {
   Situation s = night();
   s.domain = "web\x1b[2J";
   s.nodes[1].trouble = "libvirt 38/7: \x1b]0;title\x07 refused";
-  s.remarks = {"a\nb"};
+  s.findings = {{ProblemType::down, "a\nb"}};
   const std::string text = to_text(s, now);
   EXPECT_THAT(text, AllOf(HasSubstr("guest web\\x1b[2J)"), HasSubstr("! a\\nb\n"),
                           HasSubstr("unknown: \\x1b]0;title\\x07 refused")));
@@ -174,7 +174,7 @@ TEST(Ages, AreCountedInWhatAPersonCounts) {
 
 TEST(PresentState, LeadsWithNowAndNamesWhoWasNotAsked) {
   Situation s = night();
-  s.remarks.clear();
+  s.findings.clear();
   s.nodes.back().seen = {};
   s.nodes.back().member = false;
   const History history{

@@ -1,6 +1,5 @@
 #include "agent/command/status/status_table.hpp"
 
-#include "agent/cluster/survey/remarks.hpp"
 #include "agent/command/status/node_versions.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "model/text/foreign_text.hpp"
@@ -61,11 +60,6 @@ bool is_there_at_all(const NodeSituation& n) {
   return runs_there(n) || is_active(classify(n.seen));
 }
 
-// Any other fault shows once, at its node.
-bool impairs(const NodeSituation& n, const ReportedFault& fault) {
-  return !fault.resource.empty() || (fault.fault == node::NodeFault::uplink && runs_there(n));
-}
-
 // A node that does not answer matters unless the claim leaves the guest to others.
 bool may_run_unseen(const Situation& s) {
   const records::NamedClaim& claim = s.claim.claim;
@@ -102,14 +96,12 @@ GuestLine line_of_guest(const Situation& s) {
     return {Urgency::critical, line.resource, line.resource, "misconfigured", "", s.errors};
   }
   line.state = state_word(s);
-  line.problems = s.remarks;
+  // What is wrong with a node shows once, below the table.
+  for (const ClusterProblem& one : s.findings) {
+    if (one.is_of_guest() || one.node.empty()) line.problems.push_back(one.text);
+    if (one.type == ProblemType::frozen && line.state == "running") line.state = "frozen";
+  }
   for (const NodeSituation& n : s.nodes) {
-    if (is_unreachable(n)) std::erase(line.problems, remark_on_silence(n));
-    for (const ReportedFault& fault : n.faults) {
-      if (!impairs(n, fault)) std::erase(line.problems, remark_on_fault(n, fault));
-      if (fault.fault == node::NodeFault::emulator && line.state == "running")
-        line.state = "frozen";
-    }
     if (is_there_at_all(n)) line.nodes += (line.nodes.empty() ? "" : ",") + text::one_line(n.node);
   }
   const bool is_running = line.state == "running";
@@ -170,10 +162,9 @@ std::string guest_rows(const std::vector<GuestLine>& lines, const TableStyle& st
   return text;
 }
 
-std::string node_notes(const std::vector<Situation>& all, const TableStyle& style) {
+std::string node_notes(const std::vector<Situation>& all) {
   std::map<std::string, NodeSituation> nodes;
-  std::map<std::string, std::string> unreachable;
-  std::set<std::string> faults;
+
   std::set<std::string> standby;
   std::set<std::string> draining;
   bool is_clustered = false;
@@ -183,13 +174,8 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
       nodes.try_emplace(n.node, n);
       if (n.is_draining) draining.insert(text::one_line(n.node));
       if (n.is_in_standby) standby.insert(text::one_line(n.node));
-      if (is_unreachable(n)) unreachable.try_emplace(n.node, remark_on_silence(n));
-      for (const ReportedFault& fault : n.faults) {
-        if (!impairs(n, fault)) faults.insert(remark_on_fault(n, fault));
-      }
     }
   }
-  for (const auto& [name, remark] : unreachable) faults.insert(remark);
   if (nodes.empty()) return {};
   std::vector<NodeSituation> sorted;
   sorted.reserve(nodes.size());
@@ -203,9 +189,6 @@ std::string node_notes(const std::vector<Situation>& all, const TableStyle& styl
   if (!standby.empty())
     text += fmt::format("In standby: {} (xvm undrain ends it)\n", fmt::join(standby, ", "));
   if (!is_clustered) text += "No cluster manager answers on this node.\n";
-  for (const std::string& remark : faults) {
-    text += painted("! " + text::one_line(without_numbers(remark)), Urgency::warning, style) + "\n";
-  }
   return text;
 }
 
@@ -235,19 +218,24 @@ std::string guest_summary(const std::vector<GuestLine>& lines, const TableStyle&
 std::vector<Situation> with_table_words(std::vector<Situation> all) {
   for (Situation& s : all) {
     const GuestLine line = line_of_guest(s);
+    s.remarks = texts_of(s.findings);
     s.state = line.state.substr(0, line.state.find(','));
     for (const std::string& problem : line.problems) s.problems.push_back(without_numbers(problem));
   }
   return all;
 }
 
-std::string status_table(const std::vector<Situation>& all, const TableStyle& style) {
+std::string status_table(const std::vector<Situation>& all, const ClusterSummary& cluster,
+                         const TableStyle& style) {
   if (all.empty()) return "0 guests\n";
   std::vector<GuestLine> lines;
   lines.reserve(all.size());
   for (const Situation& s : all) lines.push_back(line_of_guest(s));
   std::ranges::stable_sort(lines, {}, &GuestLine::urgency);
-  return guest_rows(lines, style) + "\n" + node_notes(all, style) + guest_summary(lines, style);
+  const bool has_problems = !std::ranges::all_of(cluster.problems, &ClusterProblem::is_of_guest);
+  const std::string hosts =
+      has_problems ? painted(to_text(cluster), Urgency::warning, style) : to_text(cluster);
+  return guest_rows(lines, style) + "\n" + node_notes(all) + hosts + guest_summary(lines, style);
 }
 
 }  // namespace xvm::agent

@@ -1,10 +1,10 @@
 // `xvm status` for many guests: one line each, problems first, then a summary. What is wrong with a
 // node is said once, not for each of its guests. Pure.
 //
-//   print_exactly(status_table(all, {.width = 80, .has_colour = true}));
+//   print_exactly(status_table(all, cluster, {.width = 80, .has_colour = true}));
 #pragma once
 
-#include "agent/cluster/survey/situation.hpp"
+#include "agent/command/status/cluster_summary.hpp"
 
 #include <cstddef>
 #include <string>
@@ -21,6 +21,7 @@ struct TableStyle {
 std::vector<Situation> with_table_words(std::vector<Situation> all);
 
 // Control characters in names and messages are escaped.
-std::string status_table(const std::vector<Situation>& all, const TableStyle& style);
+std::string status_table(const std::vector<Situation>& all, const ClusterSummary& cluster,
+                         const TableStyle& style);
 
 }  // namespace xvm::agent

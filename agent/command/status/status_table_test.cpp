@@ -1,5 +1,5 @@
 #include "agent/command/status/status_table.hpp"
-#include "agent/cluster/survey/remarks.hpp"
+#include "agent/cluster/survey/guest_problems.hpp"
 #include "model/vocabulary/testing/observation.hpp"
 
 #include <gmock/gmock.h>
@@ -22,8 +22,8 @@ class StatusTable : public testing::Test {
     return all.back();
   }
   std::string table(const TableStyle& style = {}) {
-    for (Situation& s : all) s.remarks = remarks_on(s);
-    return status_table(all, style);
+    for (Situation& s : all) s.findings = problems_of(s);
+    return status_table(all, summarise(all, {}, {}), style);
   }
 
   std::vector<Situation> all;
@@ -55,7 +55,7 @@ TEST_F(StatusTable, NamesAnUnreachableNodeOnce) {
   all[2].claim.claim.owner = "n2";
   const std::string text = table();
   EXPECT_THAT(text, testing::HasSubstr("PROBLEM\nc         unknown  "));
-  EXPECT_THAT(text, testing::HasSubstr("\n! n2: down\n3 guests: 2 running, 1 unknown\n1 needs"));
+  EXPECT_THAT(text, testing::HasSubstr("\n  ! n2: down\n3 guests: 2 running, 1 unknown\n1 needs"));
   EXPECT_EQ(text.find("n2: down"), text.rfind("n2: down"));
 }
 

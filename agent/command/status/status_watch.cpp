@@ -43,9 +43,14 @@ std::set<Told> told_by(const std::vector<Block>& blocks) {
 }
 
 std::string summary(const std::vector<Block>& blocks, std::string_view time) {
-  const auto troubled = std::count_if(blocks.begin(), blocks.end(), has_remarks);
+  const auto is_of_guest = [](const Block& b) { return !b.front().starts_with("Cluster: "); };
+  const auto troubled = std::ranges::count_if(
+      blocks, [&](const Block& b) { return is_of_guest(b) && has_remarks(b); });
+  if (troubled == 0 && std::ranges::any_of(blocks, has_remarks))
+    return fmt::format("{}  the cluster needs attention", time);
   return troubled == 0 ? fmt::format("{}  no problems", time)
-                       : fmt::format("{}  {} of {} need attention", time, troubled, blocks.size());
+                       : fmt::format("{}  {} of {} need attention", time, troubled,
+                                     std::ranges::count_if(blocks, is_of_guest));
 }
 
 std::string time_of_day() {

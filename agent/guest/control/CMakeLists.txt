@@ -17,7 +17,6 @@ xvm_room(agent_control
     method_lock.cpp
     method_call.cpp
     newcomer.cpp
-    node_names.cpp
     options.cpp
     plugin_wait.cpp
     program.cpp

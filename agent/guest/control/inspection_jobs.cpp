@@ -1,7 +1,6 @@
 #include "agent/guest/control/inspection_jobs.hpp"
 
 #include "agent/guest/control/method_budget.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/definitions/domain_file.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/guest/store/admin_folder.hpp"
@@ -11,6 +10,7 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/pacemaker/client.hpp"
 #include "agent/pacemaker/dependencies.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "agent/system/process/plugin_run.hpp"

@@ -1,8 +1,8 @@
 #include "agent/guest/control/job_lease.hpp"
 
 #include "agent/guest/control/method_lock.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "model/records/record_text.hpp"
 #include "model/records/resource_records.hpp"
 
@@ -42,7 +42,7 @@ std::string JobLease::path() const { return folder_.path() + "/job"; }
 
 std::string JobLease::target() const { return first_word_of(path()); }
 
-std::string JobLease::begin(const std::string& target) const {
+std::string JobLease::write(const std::string& target) const {
   note_waiting(false);
   (void)::unlink((path() + ".target").c_str());
   // A short migration then costs the monitor no connection to the target.
@@ -51,6 +51,13 @@ std::string JobLease::begin(const std::string& target) const {
   if (!opened.status) return opened.status.text;
   const FileStatus boot = opened.folder.replace("job.boot", this_boot() + "\n");
   return (boot ? opened.folder.replace("job", target + "\n") : boot).text;
+}
+
+std::string JobLease::begin(const std::string& target) const {
+  const std::string failure = write(target);
+  LocalFolder moved = folder_;
+  if (failure.empty() || !folder_.is_there() || !moved.move_to_memory()) return failure;
+  return JobLease(moved).write(target);
 }
 
 void JobLease::renew() const {

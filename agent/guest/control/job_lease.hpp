@@ -15,7 +15,8 @@ class JobLease {
  public:
   explicit JobLease(LocalFolder folder) : folder_(std::move(folder)) {}
 
-  // `target`: of a migration; empty for a shutdown. Returns why it failed.
+  // `target`: of a migration; empty for a shutdown. Returns why it failed. If the disk takes no
+  // lease, the directory moves into memory, where only a new JobLease finds it.
   std::string begin(const std::string& target) const;
   void renew() const;  // unless it has been ended
   void end() const;
@@ -41,6 +42,7 @@ class JobLease {
 
  private:
   std::string path() const;
+  std::string write(const std::string& target) const;
 
   LocalFolder folder_;
 };

@@ -2,14 +2,15 @@
 
 #include "agent/guest/control/cluster.hpp"
 #include "agent/guest/control/find_domain.hpp"
+#include "agent/guest/control/job_lease.hpp"
 #include "agent/guest/control/last_decision.hpp"
 #include "agent/guest/control/method_budget.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/store/admin_folder.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/xen/toolstack_command.hpp"
 #include "agent/system/config/config.hpp"
 #include "agent/system/config/config_file.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/records/claim_record.hpp"
@@ -103,8 +104,6 @@ std::vector<std::string> names_in_records(const std::vector<std::string>& nodes,
 
 namespace {
 
-constexpr const char* folder_in_memory = "/run/ha-xvm";
-
 std::optional<records::LocalState> notes_of(const LocalFolder& folder) {
   const FileContent content = folder.read_state();
   if (!content.status) return std::nullopt;
@@ -161,7 +160,7 @@ bool suits_this_host(const std::string& uri) {
 
 std::string fault_of_state_folder(const std::string& base, const std::string& resource) {
   const std::string parent = base.substr(0, std::max<std::size_t>(base.rfind('/'), 1));
-  for (const std::string& place : {LocalFolder(base, resource).path(), base, parent}) {
+  for (const std::string& place : {base + "/" + resource, base, parent}) {
     struct stat st {};
     if (::stat(place.c_str(), &st) != 0) {
       if (errno == ENOENT || errno == ENOTDIR) continue;
@@ -172,17 +171,6 @@ std::string fault_of_state_folder(const std::string& base, const std::string& re
                                                      : failed_status("write to", place, errno).text;
   }
   return fmt::format("cannot find directory {}", parent);
-}
-
-std::string usable_state_folder(const std::string& configured, const std::string& resource,
-                                std::vector<std::string>& notes) {
-  for (const std::string& base :
-       {configured, std::string(default_state_folder), std::string(folder_in_memory)}) {
-    const std::string fault = fault_of_state_folder(base, resource);
-    if (fault.empty()) return base;
-    notes.push_back(fmt::format("--state-dir: {}", fault));
-  }
-  return {};
 }
 
 bool never_began_here(const LocalFolder& folder) {
@@ -210,11 +198,23 @@ std::string fault_of_toolstack(const Config& config) {
   return {};
 }
 
-// For a stop any folder will do that can be written to; all others need the configured one. Empty:
-// there is none.
+// The base of the resource's directory. Empty: there is none. Only a start needs the configured one
+// on a disk that works, and a stop or a probe does with any.
 std::string state_folder(const Options& o, bool goes_on, std::vector<std::string>& notes) {
-  if (fault_of_state_folder(o.state_folder, o.resource).empty()) return o.state_folder;
-  return goes_on ? usable_state_folder(o.state_folder, o.resource, notes) : std::string();
+  LocalFolder local(o.state_folder, o.resource);
+  const std::string fault = fault_of_state_folder(o.state_folder, o.resource);
+  if (fault.empty()) {
+    if (local.is_in_memory() && JobLease(local).record().kind == jobs::Lease::none) {
+      if (const NodeLock idle = local.take_method_lock(0); idle.held()) local.move_to_disk();
+    }
+    return o.state_folder;
+  }
+  if ((o.method == Method::start && !o.adopts) || o.method == Method::validate) return {};
+  notes.push_back("--state-dir: " + fault);
+  if (local.is_there() && local.move_to_memory()) return o.state_folder;
+  if (!goes_on) return {};
+  if (fault_of_state_folder(default_state_folder, o.resource).empty()) return default_state_folder;
+  return local.move_to_memory() ? o.state_folder : "";
 }
 
 // The node list as configured, or as the cluster tells it, and this node's place in it; what is
@@ -305,6 +305,8 @@ Prepared prepare(const Options& options, const CallTime& time, bool goes_on, boo
   resource->group = options.group;
   resource->config = std::move(parsed.config);
   resource->config.domain = without_libvirts_file(resource->config.domain);
+  if (folder.is_in_memory() && is_in_cluster(resource->config.admin))
+    resource->config.admin = admin_in_cluster(folder.base());
   fault = find_nodes(options, time, goes_on, *resource);
   if (!fault.empty()) {
     p.errors.push_back(fmt::format("{}: NODELIST: {}", options.config, fault));

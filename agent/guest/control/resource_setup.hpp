@@ -82,11 +82,6 @@ Config settings_to_look(ParseResult parsed, const LocalFolder& folder,
 // Whether a hypervisor of this host can be meant: a KVM host has no xen:///system.
 bool suits_this_host(const std::string& uri);
 
-// A folder of this node that can be written to, for notes: the configured one, the usual one, or
-// one in memory. Empty: there is none.
-std::string usable_state_folder(const std::string& configured, const std::string& resource,
-                                std::vector<std::string>& notes);
-
 // Why the state folder could not be made or written in; empty when it can.
 std::string fault_of_state_folder(const std::string& base, const std::string& resource);
 

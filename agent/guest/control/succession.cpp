@@ -2,10 +2,10 @@
 
 #include "agent/guest/control/cluster.hpp"
 #include "agent/guest/control/libvirt_file.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/start_conditions.hpp"
 #include "agent/guest/definitions/domain_file.hpp"
 #include "agent/guest/store/former_guests.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "model/identity/succession.hpp"
 

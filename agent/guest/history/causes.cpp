@@ -1,5 +1,7 @@
 #include "agent/guest/history/causes.hpp"
 
+#include "agent/system/config/node_names.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -22,16 +24,19 @@ constexpr std::array switch_pairs{SwitchPair{EventType::disabled, EventType::sta
                                   SwitchPair{EventType::shutdown, EventType::joined},
                                   SwitchPair{EventType::quorum_lost, EventType::quorum_regained}};
 
-bool has_word(const HistoryRecord& command, const std::string& word) {
+template <class Same = std::equal_to<>>
+bool has_word(const HistoryRecord& command, const std::string& word, Same same = {}) {
   // The value of --after is another guest.
   const auto is_it = [&](const std::string& before, const std::string& one) {
-    return one == word && before != "--after" && before != "--reason";
+    return same(one, word) && before != "--after" && before != "--reason";
   };
   return !word.empty() && std::ranges::adjacent_find(command.words, is_it) != command.words.end();
 }
 
 bool has_target(const HistoryRecord& command, const std::string& node) {
-  return has_word(command, node) || has_word(command, "--to=" + node);
+  return has_word(command, node, [](std::string_view word, const std::string& name) {
+    return same_node(word.starts_with("--to=") ? word.substr(word.find('=') + 1) : word, name);
+  });
 }
 
 bool names_guest(const HistoryRecord& command, const HistoryRecord& action) {
@@ -46,8 +51,8 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
   const bool is_start = action.type == EventType::started;
   const bool is_stop = action.type == EventType::stopped;
   const bool is_migration = !is_start && !is_stop;
-  if (verb == "drain") return !is_start && has_word(command, action.node);
-  if (verb == "undrain") return is_migration && has_word(command, action.subject);
+  if (verb == "drain") return !is_start && has_word(command, action.node, same_node);
+  if (verb == "undrain") return is_migration && has_word(command, action.subject, same_node);
   if (verb == "migrate" || verb == "switch")
     return is_named && (is_stop || (is_migration && has_target(command, action.subject)));
   if (verb == "rule" || verb == "set") return !is_start && is_named;
@@ -60,9 +65,11 @@ bool asks_for(const HistoryRecord& command, const HistoryRecord& action) {
 bool is_effect_of(const HistoryRecord& command, const HistoryRecord& action) {
   const std::string& verb = command.words.front();
   if (action.type == EventType::started) return verb == "start" || verb == "protect";
+  if (verb == "records" || verb == "adopt") return false;
   // It may displace other guests. Its own ones were going down before.
   if (verb == "start") return !names_guest(command, action);
-  if (action.type == EventType::stopped) return verb != "undrain" && verb != "protect";
+  if (action.type == EventType::stopped)
+    return verb != "undrain" && verb != "rebalance" && verb != "protect";
   return verb != "stop" && verb != "restart" && verb != "shutdown" && verb != "protect";
 }
 
@@ -95,6 +102,30 @@ std::optional<EventType> switch_of(EventType type) {
     if (type == on || type == off) return on;
   }
   return std::nullopt;
+}
+
+// A node notes its standby anew at each boot.
+const HistoryRecord* beginning_of_drain(const std::vector<HistoryRecord>& records,
+                                        const std::string& node) {
+  const auto is_command = [&](const HistoryRecord& r, std::string_view verb) {
+    return r.type == EventType::command && !r.words.empty() && r.words.front() == verb &&
+           has_word(r, node, same_node);
+  };
+  const auto was_refused = [&](const HistoryRecord& command) {
+    return std::ranges::any_of(records, [&](const HistoryRecord& end) {
+      return end.type == EventType::command_failed && end.node == command.node &&
+             end.since_ms == command.at_ms && end.text.empty();
+    });
+  };
+  const HistoryRecord* first = nullptr;
+  for (const HistoryRecord& r : records) {
+    const bool is_own = same_node(r.node, node);
+    if ((is_own && r.type == EventType::unstandby) || is_command(r, "undrain")) first = nullptr;
+    if (first == nullptr &&
+        ((is_own && r.type == EventType::standby) || (is_command(r, "drain") && !was_refused(r))))
+      first = &r;
+  }
+  return first;
 }
 
 std::string typed_command(const HistoryRecord& command) {
@@ -130,6 +161,7 @@ Causes::Causes(const std::vector<HistoryRecord>& records) {
     }
     const bool went_well = r.type == EventType::command_succeeded;
     if (!went_well && r.type != EventType::command_failed) continue;
+    if (r.text == stopped_waiting) continue;
     const bool goes_on = went_well && (has_word(*command.record, "--no-wait") || verb == "protect");
     // A guest's shutdown waits for those after it, and the resource is disabled only afterwards.
     if (goes_on && verb == "stop") continue;
@@ -168,7 +200,7 @@ bool Causes::holds(EventType on, const std::string& subject, const HistoryRecord
          later->first <= action.since_ms + noticed_within_ms;
 }
 
-Cause Causes::of(const HistoryRecord& action) {
+ActionCause Causes::of(const HistoryRecord& action) {
   if (action.type == EventType::migration_cancelled) {
     const auto typed_at = [](const Command& c) { return c.record->at_ms; };
     const auto cancel = std::ranges::find_if(

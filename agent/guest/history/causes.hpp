@@ -13,13 +13,17 @@
 
 namespace xvm::agent {
 
-struct Cause {
+struct ActionCause {
   std::string text{};      // empty: no record tells
   bool stays_off = false;  // somebody wants that
 };
 
 // Of the types that begin and end a state, such as a standby: the one that begins it.
 std::optional<EventType> switch_of(EventType type);
+
+// The first drain or standby of that node since the last end of one. Null: no record tells.
+const HistoryRecord* beginning_of_drain(const std::vector<HistoryRecord>& records,
+                                        const std::string& node);
 
 // "root typed xvm drain n1 on n2"
 std::string typed_command(const HistoryRecord& command);
@@ -30,7 +34,7 @@ class Causes {
   explicit Causes(const std::vector<HistoryRecord>& records);
 
   // Of an action. A command explains one event of each type for a guest.
-  Cause of(const HistoryRecord& action);
+  ActionCause of(const HistoryRecord& action);
 
  private:
   struct Command {

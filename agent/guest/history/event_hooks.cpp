@@ -16,37 +16,17 @@ namespace {
 constexpr std::uint32_t hook_timeout_ms = 30'000;
 constexpr const char* notified_file = "notified";
 
-// Not the leftovers of editors and package managers.
-std::vector<std::string> hook_programs(const std::string& directory) {
-  std::vector<std::string> programs;
-  const OpenedFolder opened = open_followed_folder(directory);
-  if (!opened.status) return programs;
-  for (const std::string& name : opened.folder.list().names) {
-    const bool is_leftover = name.starts_with('.') || name.ends_with('~') ||
-                             name.find(".dpkg-") != std::string::npos ||
-                             name.find(".rpm") != std::string::npos;
-    const std::string path = fmt::format("{}/{}", directory, name);
-    if (!is_leftover && ::access(path.c_str(), X_OK) == 0) programs.push_back(path);
-  }
-  return programs;
-}
-
-CommandRun run_hook(const std::string& program, const HistoryEvent& e) {
-  const Descriptor input = text_as_input(json::dump(e) + "\n");
-  CommandOrder order{.program = program, .timeout_ms = hook_timeout_ms, .input = input.get()};
-  const auto set = [&order](const char* name, std::string_view value) {
-    order.environment.push_back(fmt::format("XVM_{}={}", name, text::one_line(value)));
-  };
-  set("EVENT", to_text(e.type));
-  set("TIME", e.time);
-  set("RESOURCE", e.resource);
-  set("GUEST", e.guest);
-  set("FROM", e.from);
-  set("TO", e.to);
-  set("CAUSE", e.cause);
-  set("DOWNTIME_MS", e.downtime_ms ? std::to_string(*e.downtime_ms) : "");
-  set("TEXT", e.text);
-  return run_command(order);
+HookEvent for_hooks(const HistoryEvent& e) {
+  return {json::dump(e),
+          {{"EVENT", std::string(to_text(e.type))},
+           {"TIME", e.time},
+           {"RESOURCE", e.resource},
+           {"GUEST", e.guest},
+           {"FROM", e.from},
+           {"TO", e.to},
+           {"CAUSE", e.cause},
+           {"DOWNTIME_MS", e.downtime_ms ? std::to_string(*e.downtime_ms) : ""},
+           {"TEXT", e.text}}};
 }
 
 // A serial number is the time of its record, but goes on counting after the clock was set back.
@@ -62,6 +42,40 @@ std::uint64_t last_due_serial(const std::vector<HistoryRecord>& records, const s
 }
 
 }  // namespace
+
+// Not the leftovers of editors and package managers.
+std::vector<std::string> hook_programs(const std::string& directory) {
+  std::vector<std::string> programs;
+  const OpenedFolder opened = open_followed_folder(directory);
+  if (!opened.status) return programs;
+  for (const std::string& name : opened.folder.list().names) {
+    const bool is_leftover = name.starts_with('.') || name.ends_with('~') ||
+                             name.find(".dpkg-") != std::string::npos ||
+                             name.find(".rpm") != std::string::npos;
+    const std::string path = fmt::format("{}/{}", directory, name);
+    if (!is_leftover && ::access(path.c_str(), X_OK) == 0) programs.push_back(path);
+  }
+  return programs;
+}
+
+std::vector<std::string> run_hooks(const std::vector<std::string>& programs,
+                                   const HookEvent& event) {
+  std::vector<std::string> failures;
+  for (const std::string& program : programs) {
+    const Descriptor input = text_as_input(event.json + "\n");
+    CommandOrder order{.program = program, .timeout_ms = hook_timeout_ms, .input = input.get()};
+    // A hook with `set -u` finds each of them.
+    for (const char* name : {"EVENT", "TIME", "RESOURCE", "GUEST", "FROM", "TO", "CAUSE",
+                             "DOWNTIME_MS", "TEXT", "PROBLEM", "SEVERITY"}) {
+      const auto value = event.variables.find(name);
+      order.environment.push_back(fmt::format(
+          "XVM_{}={}", name, value == event.variables.end() ? "" : text::one_line(value->second)));
+    }
+    const CommandRun ended = run_command(order);
+    if (!ended.succeeded()) failures.push_back("event hook failed: " + ended.note);
+  }
+  return failures;
+}
 
 std::vector<std::string> EventHooks::run(std::uint64_t until_ms) const {
   std::vector<std::string> failures;
@@ -80,10 +94,7 @@ std::vector<std::string> EventHooks::run(std::uint64_t until_ms) const {
     return failures;
   for (const HistoryEvent& e : history_of(records, {}).events) {
     if (e.recorder != node || e.serial <= done || e.serial > until_ms) continue;
-    for (const std::string& program : programs) {
-      const CommandRun ended = run_hook(program, e);
-      if (!ended.succeeded()) failures.push_back("event hook failed: " + ended.note);
-    }
+    std::ranges::move(run_hooks(programs, for_hooks(e)), std::back_inserter(failures));
   }
   return failures;
 }

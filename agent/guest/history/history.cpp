@@ -168,7 +168,7 @@ class Chronicle {
   void take_stop(const HistoryRecord& r, GuestTrack& track) {
     const bool was_running = track.periods.empty() || track.runs_on(r.node);
     if (!was_running && !track.is(GuestState::down)) return;
-    const Cause cause = causes_.of(r);
+    const ActionCause cause = causes_.of(r);
     if (!was_running && !cause.stays_off) return;
     add(r, EventType::stopped, cause.text);
     if (cause.stays_off) return track.enter(GuestState::stopped, r.node, r.at_ms);

@@ -70,7 +70,9 @@ NodeLock lock_directory(const std::string& directory) {
 
 HistoryLog HistoryLog::of(const std::string& state_folder) {
   const std::string usual = std::string(default_state_folder) + history_directory;
-  return HistoryLog(::access(usual.c_str(), W_OK) == 0 ? usual : state_folder + history_directory);
+  if (::access(usual.c_str(), W_OK) != 0 && errno != EROFS)
+    return HistoryLog(state_folder + history_directory);
+  return HistoryLog(usual, "/run/ha-xvm-history");
 }
 
 HistoryLog HistoryLog::in_admin(const std::string& admin) {
@@ -84,6 +86,12 @@ std::string HistoryLog::own_name() const {
   return got > 0 && is_log_name(name) ? name : "";
 }
 
+// The overflow has one log, which passes for that of another node.
+std::string HistoryLog::path_of(const std::string& name) const {
+  const bool overflows = !overflow_.empty() && name == HistoryLog(overflow_).own_name();
+  return fmt::format("{}/{}.log", overflows && !name.empty() ? overflow_ : directory_, name);
+}
+
 std::vector<std::string> HistoryLog::names() const {
   std::vector<std::string> all;
   const OpenedFolder opened = open_folder(directory_);
@@ -92,6 +100,8 @@ std::vector<std::string> HistoryLog::names() const {
     std::string name = file.substr(0, file.find(".log"));
     if (is_log_name(name) && (all.empty() || all.back() != name)) all.push_back(std::move(name));
   }
+  const std::string overflown = overflow_.empty() ? "" : HistoryLog(overflow_).own_name();
+  if (!overflown.empty() && std::ranges::count(all, overflown) == 0) all.push_back(overflown);
   return all;
 }
 
@@ -122,6 +132,14 @@ bool HistoryLog::write(const std::string& name, const std::string& lines) const 
 }
 
 bool HistoryLog::append(HistoryRecord record) const {
+  if (record.at_ms == 0) record.at_ms = unix_time_ms();
+  record.text = text::shortened(record.text, 400);
+  record.words.resize(std::min<std::size_t>(record.words.size(), 40));
+  for (std::string& word : record.words) word = text::shortened(word, 100);
+  return append_here(record) || (!overflow_.empty() && HistoryLog(overflow_).append_here(record));
+}
+
+bool HistoryLog::append_here(const HistoryRecord& record) const {
   const NodeLock lock = lock_directory(directory_);
   if (!lock.held()) return false;
   if (own_name().empty()) {
@@ -131,10 +149,6 @@ bool HistoryLog::append(HistoryRecord record) const {
   }
   const std::string name = own_name();
   if (name.empty()) return false;
-  if (record.at_ms == 0) record.at_ms = unix_time_ms();
-  record.text = text::shortened(record.text, 400);
-  record.words.resize(std::min<std::size_t>(record.words.size(), 40));
-  for (std::string& word : record.words) word = text::shortened(word, 100);
   // The clock keeps a number from being used twice after lines were lost.
   const std::uint64_t serial = std::max(last_serial(name) + 1, unix_time_ms());
   return write(name, fmt::format("{} {}\n", serial, json::dump(record)));
@@ -154,7 +168,10 @@ std::vector<HistoryRecord> HistoryLog::read() const {
   return all;
 }
 
-std::uint64_t HistoryLog::own_size() const { return size_of_file(path_of(own_name())); }
+std::uint64_t HistoryLog::own_size() const {
+  return size_of_file(path_of(own_name())) +
+         (overflow_.empty() ? 0 : HistoryLog(overflow_).own_size());
+}
 
 void HistoryLog::sync_own() const {
   const Descriptor file(::open(path_of(own_name()).c_str(), O_RDONLY | O_CLOEXEC));

@@ -26,7 +26,9 @@ class HistoryLog {
   static constexpr std::size_t file_bytes = std::size_t{2} * 1024 * 1024;
   static constexpr std::size_t most_logs = 64;
 
-  explicit HistoryLog(std::string directory) : directory_(std::move(directory)) {}
+  // `overflow`: a directory in memory, for this node's records while the other one takes none.
+  explicit HistoryLog(std::string directory, std::string overflow = {})
+      : directory_(std::move(directory)), overflow_(std::move(overflow)) {}
   // The node's. Only a node that has none yet keeps it in a resource's own state directory.
   static HistoryLog of(const std::string& state_folder);
   static HistoryLog in_admin(const std::string& admin);
@@ -53,7 +55,8 @@ class HistoryLog {
 
  private:
   std::string own_name() const;
-  std::string path_of(const std::string& name) const { return directory_ + "/" + name + ".log"; }
+  std::string path_of(const std::string& name) const;
+  bool append_here(const HistoryRecord& record) const;
   std::vector<std::string> names() const;
   std::string text_of(const std::string& name) const;
   std::uint64_t last_serial(const std::string& name) const;
@@ -62,6 +65,7 @@ class HistoryLog {
   bool merge(const std::string& name, const std::string& lines) const;
 
   std::string directory_;
+  std::string overflow_;
 };
 
 }  // namespace xvm::agent

@@ -58,6 +58,9 @@ enum class EventType : std::uint8_t {
   requested,          // by a command; no event. words: the resources
 };
 
+// The `text` of a command that has changed the cluster, and has then reached its timeout.
+inline constexpr const char* stopped_waiting = "stopped waiting while the cluster went on";
+
 // The `reason` of a power cut that a command or a setting has asked for.
 inline constexpr const char* requested_power_cut = "requested";
 

@@ -1,5 +1,7 @@
 #include "agent/guest/history/history_text.hpp"
 
+#include "model/text/typed_values.hpp"
+
 #include <fmt/format.h>
 
 #include <algorithm>
@@ -114,13 +116,10 @@ std::string history_as_text(const History& history) {
 }
 
 std::optional<std::uint64_t> read_moment(const std::string& text, std::uint64_t now_ms) {
-  const std::map<std::string_view, std::uint64_t> units_s{
-      {"s", 1}, {"m", 60}, {"min", 60}, {"h", 3'600}, {"d", 86'400}, {"w", 604'800}};
-  std::uint32_t number = 0;
-  const auto [rest, error] = std::from_chars(text.data(), text.data() + text.size(), number);
-  if (const auto unit = units_s.find(rest); error == std::errc() && unit != units_s.end()) {
-    return now_ms - std::min(now_ms, number * unit->second * 1'000);
-  }
+  // A bare number could be a year.
+  const bool has_unit = text.find_first_not_of("0123456789") != std::string::npos;
+  if (const auto age_ms = text::parse_duration_ms(text); age_ms && has_unit)
+    return now_ms - std::min(now_ms, *age_ms);
   for (const char* format : {"%F %T", "%F %R", "%FT%T", "%FT%R", "%F", "%FT%TZ"}) {
     std::tm parts{};
     const char* end = ::strptime(text.c_str(), format, &parts);

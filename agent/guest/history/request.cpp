@@ -12,6 +12,11 @@ std::optional<Request>& own_request() {
   return request;
 }
 
+bool& has_stopped_waiting() {
+  static bool has_stopped = false;
+  return has_stopped;
+}
+
 void note_requested(const std::vector<std::string>& resources) {
   const std::optional<Request>& request = own_request();
   if (!request) return;

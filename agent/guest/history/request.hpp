@@ -22,6 +22,9 @@ struct Request {
 // Of this process. Nothing: no person has typed its command.
 std::optional<Request>& own_request();
 
+// Of this process: its timeout has come after it had made its request.
+bool& has_stopped_waiting();
+
 // Notes in the history that the request has changed the cluster for these guests. After the first
 // call, also with none, its command explains the events of no other guest.
 void note_requested(const std::vector<std::string>& resources);

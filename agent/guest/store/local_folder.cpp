@@ -4,16 +4,79 @@
 #include "agent/system/files/atomic_file.hpp"
 
 #include <fmt/format.h>
+#include <unistd.h>
+#include <filesystem>
 
 namespace xvm::agent {
 namespace {
 
 constexpr const char* state_file = "state";
 
+constexpr const char* in_use_file = ".in-use";
+
+std::string in_memory(const std::string& base) {
+  return "/run/ha-xvm/" + base.substr(base.starts_with('/') ? 1 : 0);
+}
+
+std::string base_in_use(const std::string& base, const std::string& resource) {
+  const std::string mark = in_memory(base) + "/" + resource + "/" + in_use_file;
+  return ::access(mark.c_str(), F_OK) == 0 ? in_memory(base) : base;
+}
+
+// Locks and leases stay behind. The state goes first, and only its failure counts.
+FileStatus copy_records(const std::string& from, const std::string& to, bool is_return) {
+  const OpenedFolder source = open_folder(from);
+  const OpenedFolder target = open_folder(to);
+  if (!target.status || !source.status) return target.status;
+  if (const FileContent state = source.folder.read(state_file); state.status) {
+    if (FileStatus written = target.folder.replace(state_file, state.text); !written)
+      return written;
+  }
+  for (const std::string& name : source.folder.list().names) {
+    const bool goes_along =
+        name.starts_with("decision.") ||
+        (is_return ? name.starts_with("quarantine.") : name == "configuration" || name == "nodes");
+    if (!goes_along) continue;
+    if (const FileContent file = source.folder.read(name); file.status)
+      (void)target.folder.replace(name, file.text);
+  }
+  return {};
+}
+
 }  // namespace
 
 LocalFolder::LocalFolder(const std::string& base, const std::string& resource)
-    : base_(base), path_(base + "/" + resource), refusal_(check_plain_name(resource)) {}
+    : resource_(resource),
+      base_on_disk_(base),
+      base_(base_in_use(base, resource)),
+      path_(base_ + "/" + resource),
+      refusal_(check_plain_name(resource)) {}
+
+FileStatus LocalFolder::move_to_memory() {
+  if (!refusal_ || is_in_memory()) return refusal_;
+  LocalFolder copy(in_memory(base_), resource_);
+  std::error_code shows_below;
+  std::filesystem::create_directories(std::filesystem::path(copy.base()).parent_path(),
+                                      shows_below);
+  FileStatus status = copy.create();
+  const NodeLock lock = NodeLock::take(copy.path() + "/state.lock", lock_patience_ms);
+  // Another process may have been quicker, and written to it since.
+  if (status && !LocalFolder(base_on_disk_, resource_).is_in_memory()) {
+    status = copy_records(path_, copy.path(), false);
+    if (status) status = copy.open().folder.replace(in_use_file, "");
+  }
+  *this = LocalFolder(base_on_disk_, resource_);
+  return status;
+}
+
+void LocalFolder::move_to_disk() {
+  if (!is_in_memory()) return;
+  const NodeLock lock = NodeLock::take(path_ + "/state.lock", 0);
+  if (!lock.held() || !LocalFolder(base_on_disk_, resource_).is_in_memory()) return;
+  if (copy_records(path_, base_on_disk_ + "/" + resource_, true))
+    (void)open().folder.remove(in_use_file);
+  *this = LocalFolder(base_on_disk_, resource_);
+}
 
 OpenedFolder LocalFolder::open() const {
   return refusal_.ok() ? open_folder(path_) : OpenedFolder{refusal_, {}};

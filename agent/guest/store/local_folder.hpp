@@ -33,6 +33,13 @@ class LocalFolder {
   const std::string& base() const { return base_; }
   const std::string& path() const { return path_; }
 
+  // A guest has to be able to leave a node whose disk is read-only or full. So its directory can be
+  // moved below /run, where each LocalFolder that is made afterwards finds it.
+  bool is_in_memory() const { return base_ != base_on_disk_; }
+  FileStatus move_to_memory();
+  // Changes nothing unless the disk takes the state. No method or job may be using the directory.
+  void move_to_disk();
+
   // Makes base and base/<resource>, mode 0700. Called by every method that found its domain: unlike
   // ADMIN the local disk is always the right one.
   FileStatus create() const;
@@ -65,6 +72,8 @@ class LocalFolder {
  private:
   OpenedFolder open() const;
 
+  std::string resource_;
+  std::string base_on_disk_;
   std::string base_;
   std::string path_;
   FileStatus refusal_;

@@ -10,6 +10,7 @@ groups:
         expr: >
           max by (resource) (xvm_guest_copies) > 1
           or count by (resource) (max by (resource, node) (xvm_guest_state{state="running"})) > 1
+          or 2 * max by (resource) (xvm_problem{problem="split-brain"})
         for: 2m
         labels: {severity: critical}
         annotations:
@@ -21,6 +22,7 @@ groups:
         expr: >
           max by (resource, node, reason)
           (xvm_guest_state{state="paused", reason!~"migration|saving|postcopy"}) == 1
+          or on (resource) max by (resource, node) (xvm_problem{problem="paused"})
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -30,6 +32,7 @@ groups:
         expr: >
           (max by (resource) (xvm_guest_wanted) == 1 and max by (resource) (xvm_guest_copies) == 0)
           unless on (resource) xvm_guest_state{state=~"paused|migrating|unknown"}
+          or max by (resource) (xvm_problem{problem="down"})
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -46,7 +49,9 @@ groups:
           summary: "{{ $labels.resource }} cannot fail over: its definition is not saved"
 
       - alert: MigrationIsNotSettled
-        expr: min by (resource) (xvm_claim_settled) == 0
+        expr: >
+          min by (resource) (xvm_claim_settled) == 0
+          or max by (resource) (xvm_problem{problem="unfinished-migration"})
         for: 15m
         labels: {severity: warning}
         annotations:
@@ -65,27 +70,31 @@ groups:
         annotations:
           summary: "the hypervisor on {{ $labels.node }} is unreachable from some nodes"
 
-      - alert: NodeHasFault
-        expr: max by (node, fault) (xvm_node_fault) == 1
-        for: 5m
+      # All that `xvm status --problems` lists, apart from what an alert above tells of.
+      - alert: CriticalProblem
+        expr: >
+          max by (problem, resource, node)
+          (xvm_problem{severity="critical", problem!~"split-brain|paused|down"})
+        for: 3m
         labels: {severity: critical}
-        annotations:
-          summary: "{{ $labels.node }} has a fault ({{ $labels.fault }}): run xvm nodes"
+        annotations: &problem
+          summary: >-
+            {{ or $labels.resource $labels.node "the cluster" }}: {{ $labels.problem }};
+            run xvm status --problems
 
-      - alert: StorageIsInTrouble
-        expr: max by (resource, node, reason) (xvm_storage_trouble) == 1
-        for: 5m
-        labels: {severity: critical}
-        annotations:
-          summary: "storage of {{ $labels.resource }} on {{ $labels.node }}: {{ $labels.reason }}"
-
-      # Whatever else makes `xvm status` exit with 3.
-      - alert: GuestNeedsAttention
-        expr: max by (resource) (xvm_guest_remarks) > 0
-        for: 30m
+      - alert: LastingProblem
+        expr: >
+          max by (problem, resource, node)
+          (xvm_problem{severity="warning", problem!="unfinished-migration"})
+        for: 15m
         labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.resource }} needs attention: run xvm status {{ $labels.resource }}"
+        annotations: *problem
+
+      - alert: MaintenanceIsForgotten
+        expr: max by (problem, resource, node) (xvm_problem{severity="reminder"})
+        for: 4h
+        labels: {severity: warning}
+        annotations: *problem
 
       - alert: MetricsAreOld
         expr: time() - xvm_metrics_timestamp_seconds > 300

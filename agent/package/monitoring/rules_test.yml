@@ -129,29 +129,20 @@ tests:
           - exp_labels: {severity: warning}
             exp_annotations: {summary: "2 running guests are not protected: xvm check lists them"}
 
-  - name: a fault of a node, of storage or of any other kind alerts if it lasts
+  - name: a problem alerts once, whichever nodes report it, and only if it lasts
     interval: 1m
     input_series:
-      - {series: 'xvm_node_fault{instance="n2", node="n1", fault="uplink"}', values: '1x40'}
-      - series: 'xvm_storage_trouble{resource="db", node="n2", reason="hangs", path="/srv/db"}'
+      - series: 'xvm_problem{instance="n1", problem="cut-off", severity="critical", resource="web", node="n1"}'
         values: '1x40'
-      - {series: 'xvm_guest_remarks{instance="n1", resource="web"}', values: '0x40'}
-      - {series: 'xvm_guest_remarks{instance="n2", resource="web"}', values: '1x40'}
-      - {series: 'xvm_guest_remarks{instance="n2", resource="db"}', values: '1x20 0x20'}
+      - series: 'xvm_problem{instance="n2", problem="cut-off", severity="critical", resource="web", node="n1"}'
+        values: '1x40'
+      - series: 'xvm_problem{instance="n2", problem="node-offline", severity="warning", node="n3"}'
+        values: '1x10 stale'
     alert_rule_test:
-      - {eval_time: 4m, alertname: NodeHasFault, exp_alerts: []}
-      - eval_time: 6m
-        alertname: NodeHasFault
+      - {eval_time: 2m, alertname: CriticalProblem, exp_alerts: []}
+      - eval_time: 4m
+        alertname: CriticalProblem
         exp_alerts:
-          - exp_labels: {severity: critical, node: n1, fault: uplink}
-            exp_annotations: {summary: "n1 has a fault (uplink): run xvm nodes"}
-      - eval_time: 6m
-        alertname: StorageIsInTrouble
-        exp_alerts:
-          - exp_labels: {severity: critical, resource: db, node: n2, reason: hangs}
-            exp_annotations: {summary: "storage of db on n2: hangs"}
-      - eval_time: 35m
-        alertname: GuestNeedsAttention
-        exp_alerts:
-          - exp_labels: {severity: warning, resource: web}
-            exp_annotations: {summary: "web needs attention: run xvm status web"}
+          - exp_labels: {severity: critical, problem: cut-off, resource: web, node: n1}
+            exp_annotations: {summary: "web: cut-off; run xvm status --problems"}
+      - {eval_time: 16m, alertname: LastingProblem, exp_alerts: []}

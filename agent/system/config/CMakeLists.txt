@@ -7,6 +7,7 @@ xvm_room(agent_config
     debug_selection.cpp
     key_value_lines.cpp
     text_file.cpp
+    node_names.cpp
     value_checks.cpp
   LINKS xvm_text fmt::fmt)
 

@@ -1,6 +1,7 @@
 #include "agent/system/config/config.hpp"
 #include "agent/system/config/value_checks.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <fmt/format.h>
 
@@ -103,14 +104,14 @@ std::string take_word(std::string_view value, E& out) {
 }
 
 std::string take_yes_no(std::string_view value, bool& out) {
-  const std::optional<bool> truth = truth_of(value);
+  const std::optional<bool> truth = text::parse_boolean(value);
   if (!truth) return fmt::format("invalid value {}", in_quotes(value));
   out = *truth;
   return "";
 }
 
 std::string take_tls(std::string_view value, Config& config) {
-  config.migration.tls = truth_of(value);
+  config.migration.tls = text::parse_boolean(value);
   if (config.migration.tls || in_lower_case(value) == "auto") return "";
   return fmt::format("invalid value {}", in_quotes(value));
 }
@@ -338,7 +339,8 @@ constexpr std::array keys{
         .allowed = "0 to 1048576 (MiB/s; 0 means unlimited)",
         .take =
             [](std::string_view v, Config& c) {
-              return check_number(v, 0, 1'048'576, c.migration.bandwidth_mib_s);
+              return check_size(v.substr(0, v.ends_with("/s") ? v.size() - 2 : v.size()), 1'048'576,
+                                c.migration.bandwidth_mib_s);
             },
         .default_value = "0",
         .meaning = "The maximum migration bandwidth. If it is set, a migration that could not "

@@ -2,6 +2,7 @@
 
 #include "agent/system/config/config.hpp"
 #include "model/text/foreign_text.hpp"
+#include "model/text/typed_values.hpp"
 
 #include <fmt/format.h>
 
@@ -93,18 +94,6 @@ bool well_formed_percents(std::string_view s) {
   return true;
 }
 
-struct TimeSuffix {
-  std::string_view text;
-  std::uint64_t ms;
-};
-constexpr std::array time_suffixes{
-    TimeSuffix{"ms", 1},           TimeSuffix{"msec", 1},          TimeSuffix{"s", 1'000},
-    TimeSuffix{"sec", 1'000},      TimeSuffix{"second", 1'000},    TimeSuffix{"seconds", 1'000},
-    TimeSuffix{"m", 60'000},       TimeSuffix{"min", 60'000},      TimeSuffix{"minute", 60'000},
-    TimeSuffix{"minutes", 60'000}, TimeSuffix{"h", 3'600'000},     TimeSuffix{"hr", 3'600'000},
-    TimeSuffix{"hour", 3'600'000}, TimeSuffix{"hours", 3'600'000},
-};
-
 // Stops growing far above any limit, so that it cannot overflow.
 std::uint64_t number_of_digits(std::string_view digits) {
   std::uint64_t number = 0;
@@ -130,17 +119,6 @@ std::string in_lower_case(std::string_view s) {
   std::string out(s);
   std::transform(out.begin(), out.end(), out.begin(), lower);
   return out;
-}
-
-std::optional<bool> truth_of(std::string_view value) {
-  const std::string word = in_lower_case(value);
-  for (const auto* yes : {"true", "yes", "1", "on", "y"}) {
-    if (word == yes) return true;
-  }
-  for (const auto* no : {"false", "no", "0", "off", "n"}) {
-    if (word == no) return false;
-  }
-  return std::nullopt;
 }
 
 std::string check_domain(std::string_view value, DomainRef& out) {
@@ -260,20 +238,17 @@ std::string check_number(std::string_view value, std::uint32_t lowest, std::uint
 
 std::string check_duration(std::string_view value, TimeUnit unit, std::uint32_t lowest,
                            std::uint32_t highest, std::uint32_t& out) {
-  const std::size_t digits = value.find_first_not_of("0123456789");
-  if (digits == std::string_view::npos) return check_number(value, lowest, highest, out);
-  const std::string suffix = in_lower_case(value.substr(digits + (value[digits] == ' ' ? 1 : 0)));
-  const auto known = std::find_if(time_suffixes.begin(), time_suffixes.end(),
-                                  [&](const TimeSuffix& s) { return s.text == suffix; });
-  if (digits == 0 || known == time_suffixes.end()) {
-    return fmt::format("{} is not a duration such as 90, 90s or 2m", in_quotes(value));
-  }
-  const std::uint64_t ms = number_of_digits(value.substr(0, digits)) * known->ms;
   const std::uint64_t unit_ms = unit == TimeUnit::seconds ? 1'000 : 1;
-  if (ms % unit_ms != 0) {
+  const text::Amount ms = text::parse_duration_ms(value, unit_ms);
+  if (!ms) return ms.error();
+  if (*ms % unit_ms != 0)
     return fmt::format("{} is not a whole number of seconds", in_quotes(value));
-  }
-  return check_range(value, ms / unit_ms, lowest, highest, out);
+  return check_range(value, *ms / unit_ms, lowest, highest, out);
+}
+
+std::string check_size(std::string_view value, std::uint32_t highest_mib, std::uint32_t& out) {
+  const text::Amount mib = text::parse_size_mib(value);
+  return mib ? check_range(value, *mib, 0, highest_mib, out) : mib.error();
 }
 
 }  // namespace xvm::agent

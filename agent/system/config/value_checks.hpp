@@ -40,14 +40,12 @@ std::string check_uri(std::string_view value, bool per_node, std::string& out);
 std::string check_number(std::string_view value, std::uint32_t lowest, std::uint32_t highest,
                          std::uint32_t& out);
 
-// A number of `unit`s, lowest..highest, or a time with a unit of its own as Pacemaker writes it:
-// 500ms, 120s, 2m, 2min, 1h.
+// A number of `unit`s, lowest..highest, or a duration with units of its own.
 enum class TimeUnit : std::uint8_t { milliseconds, seconds };
 std::string check_duration(std::string_view value, TimeUnit unit, std::uint32_t lowest,
                            std::uint32_t highest, std::uint32_t& out);
 
-// yes, true, on, y, 1 or no, false, off, n, 0, in any case.
-std::optional<bool> truth_of(std::string_view value);
+std::string check_size(std::string_view value, std::uint32_t highest_mib, std::uint32_t& out);
 
 std::string in_lower_case(std::string_view s);
 

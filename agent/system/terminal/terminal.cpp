@@ -1,8 +1,16 @@
 #include "agent/system/terminal/terminal.hpp"
 
+#include <atomic>
 #include <cstdio>
 
 namespace xvm::agent {
+
+namespace {
+std::atomic<bool> has_changed_anything = false;
+}  // namespace
+
+void note_change() { has_changed_anything = true; }
+bool has_noted_change() { return has_changed_anything; }
 
 void print(const std::string& text) { std::fputs(xvm::text::many_lines(text).c_str(), stdout); }
 

@@ -27,6 +27,10 @@ int complain(const std::string& line);
 // The same. Returns wrong_usage.
 int misused(const std::string& line);
 
+// Whether this command has changed anything, for `changed` in its JSON. Any thread.
+void note_change();
+bool has_noted_change();
+
 template <class T>
 void print_json(const T& value) {
   const auto write = [&value](json::Out& out) { json::encode(out, value); };

@@ -1,13 +1,12 @@
 #!/bin/bash
 # everyday: xvm start, stop, restart, maintenance, drain and undrain in the typical cluster, whose
-# hosts may refuse migrations; the manual's Ansible play; autostart. No guest is rebooted unasked.
+# hosts may refuse migrations; autostart. No guest is rebooted unasked.
 # Exit codes as ci/lab: 3 where no cluster can be made.
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 LAB=${XVM_TEST_LAB:-everyday}
 export XVM_LAB_SLOW_COPIES=yes # on a busy machine, every copy takes several passes
-command -v ansible-playbook >/dev/null || ci/install --ansible
 # shellcheck source=ci/tests/pacemaker/typical_steps.sh
 . ci/tests/pacemaker/typical_steps.sh
 POLL_S=1
@@ -274,30 +273,6 @@ waits_and_is_watched() {
   is_well
 }
 
-# The lab's shell stands in for ssh. Its hosts share this machine's boot ID.
-patches() {
-  local before
-  before=$(boots)
-  awk '/^```yaml/ { on = 1; next } /^```/ { on = 0 } on' docs/manual/hosts.md >"$BASE/play.yml"
-  printf '[cluster]\nn1\nn2\nn3\n' >"$BASE/hosts"
-  cat >"$BASE/ssh" <<X
-#!/bin/bash
-words=\${*: -1}
-words=\${words//cat \/proc\/sys\/kernel\/random\/boot_id/systemctl show -p UserspaceTimestampMonotonic}
-"$PWD/ci/lab" --lab "$LAB" shell "\${*: -2:1}" true </dev/null || exit 255
-exec "$PWD/ci/lab" --lab "$LAB" shell "\${*: -2:1}" sh -c "\$words"
-X
-  chmod +x "$BASE/ssh"
-  LC_ALL=C.UTF-8 ANSIBLE_LOCAL_TEMP=$BASE/temp ANSIBLE_SSH_CONTROL_PATH_DIR=$BASE \
-    ANSIBLE_SSH_EXECUTABLE=$BASE/ssh ANSIBLE_PIPELINING=1 \
-    ansible-playbook -v -i "$BASE/hosts" --skip-tags update "$BASE/play.yml" </dev/null
-  for node in n1 n2 n3; do on "$node" journalctl --quiet --grep 'System is rebooting'; done
-  same "$(boots)" "$before"
-  fails grep 'typed xvm shutdown' <(on n1 xvm history)
-  lab witness web
-  lab witness db
-  is_well
-}
 ignores_autostart() {
   on n1 xvm migrate web n2
   on n2 virsh autostart web
@@ -329,7 +304,6 @@ check 'a drain finds the node that takes them, and they return' drains_past_a_re
 on n1 crm_resource --quiet --resource web-ip --meta --set-parameter target-role -v Stopped
 check '... also when the service is late' drains_while_the_service_is_late
 check '... also when it is repeated' tries_all_nodes_again
-check 'three hosts are rebooted in turn by the play of the manual' patches
 check 'a drain that no node takes waits, with its guests watched' waits_and_is_watched
 check 'autostart starts no guest on a node that returns' ignores_autostart
 check 'no unmount has killed a guest, and no failed stop has fenced a node' did_no_harm

@@ -93,14 +93,16 @@ reports_the_node() {
   on n2 umount --lazy /var/lib/ha-xvm
   on n1 mount --bind -o ro /var/lib/ha-xvm /var/lib/ha-xvm
   is_reported n1 state-directory 'n1: .*Read-only'
-  says 1 'cannot migrate from n1' n2 migrate web n2
-  says 1 'cannot migrate from n1' n2 drain n1
   link n1 down
   is_reported n1 uplink 'cut off on n1'
   link n1 up
   sleep 5
+  says 0 'safe to reboot' n2 drain n1
+  is_kept_on n2
   on n1 umount --lazy /var/lib/ha-xvm
   within 20 says 0 'cut off on n1' n1 history web --since "$((SECONDS - began))s"
+  within 90 says 0 . n1 undrain n1
+  within 60 is_kept_on n1
   on n2 systemctl stop ha-xvm
   is_reported n2 service 'n2: the service ha-xvm is not running'
   on n2 systemctl start ha-xvm

@@ -13,6 +13,7 @@ xvm_room(agent_cli_commands
     drain.cpp
     examine.cpp
     explain.cpp
+    follow.cpp
     forget.cpp
     guard.cpp
     help.cpp
@@ -27,6 +28,7 @@ xvm_room(agent_cli_commands
     plan.cpp
     power.cpp
     prepare_boot.cpp
+    rebalance.cpp
     reconcile.cpp
     records.cpp
     report.cpp
@@ -37,6 +39,8 @@ xvm_room(agent_cli_commands
     status.cpp
     take_over.cpp
     template.cpp
+    text_command.cpp
     trace.cpp
+    typed_options.cpp
     watch.cpp
   LINKS xvm_agent_lifecycle xvm_agent_nodes xvm_agent_report xvm_command_line)

@@ -1,6 +1,7 @@
 #include "agent/command/cli/commands/adopt.hpp"
 
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/operations/manual_actions.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -17,10 +18,12 @@ Subcommand add_adopt_command(CLI::App& app) {
   add_resource_option(*command, *resource);
   add_timeout_option(*command, *timeout);
   add_location_options(*command, *resource);
-  return {command, [resource, timeout] {
-            if (!find_resource_or_complain(*resource)) return refused_or_failed;
-            return report(adopt(*resource, timeout->ms()));
-          }};
+  return text_command(command, [resource, timeout](const TextRun& run) {
+    if (!find_resource_or_complain(*resource)) return refused_or_failed;
+    return observing(
+        run, [&] { return state_on_this_node({*resource}); },
+        [&] { return report(adopt(*resource, timeout->ms(), run.is_dry_run)); });
+  });
 }
 
 }  // namespace xvm::agent

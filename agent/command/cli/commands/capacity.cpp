@@ -2,6 +2,7 @@
 
 #include "agent/command/cli/commands/operation_options.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/lifecycle/capacity_command.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -14,7 +15,7 @@ struct CapacityRequest {
   OperationRequest operation{};
   std::string mode{};
   std::string overcommit{};
-  std::string reserve{};
+  std::int64_t reserve_mib = -1;  // -1: not given
 };
 
 // With a decimal point or comma.
@@ -23,15 +24,6 @@ std::optional<double> factor_in(std::string text) {
   char* end = nullptr;
   const double factor = std::strtod(text.c_str(), &end);
   return *end == '\0' && factor >= 1 && factor <= 100 ? std::optional(factor) : std::nullopt;
-}
-
-std::optional<std::int64_t> mib_in(const std::string& text) {
-  char* end = nullptr;
-  const std::int64_t number = std::strtoll(text.c_str(), &end, 10);
-  if (end == text.c_str() || number < 0 || number > 10'000'000) return std::nullopt;
-  const std::string_view unit = end;
-  if (unit == "G" || unit == "GiB") return number * 1024;
-  return unit.empty() || unit == "M" || unit == "MiB" ? std::optional(number) : std::nullopt;
 }
 
 void print_capacity(const CapacityReport& report) {
@@ -57,11 +49,11 @@ void print_capacity(const CapacityReport& report) {
 
 int run_capacity(CapacityRequest& request) {
   OperationRequest& operation = request.operation;
-  const CapacityOrder wanted{factor_in(request.overcommit), mib_in(request.reserve)};
+  const CapacityOrder wanted{
+      factor_in(request.overcommit),
+      request.reserve_mib < 0 ? std::nullopt : std::optional(request.reserve_mib)};
   if (!request.overcommit.empty() && !wanted.overcommit)
     return misused("--overcommit takes a factor from 1 to 100, such as 1.5");
-  if (!request.reserve.empty() && !wanted.reserve_mib)
-    return misused("--reserve takes an amount such as 2048, 2048M or 2G");
   if (request.mode != "on" && (wanted.overcommit || wanted.reserve_mib))
     return misused("--overcommit and --reserve belong to xvm capacity on");
   ResourceNames none;
@@ -85,15 +77,17 @@ Subcommand add_capacity_command(CLI::App& app) {
       "those with a higher priority run. Switching it on stops and moves nothing.",
       "xvm capacity\nxvm capacity on --overcommit 1.5");
   command->add_option("MODE", request->mode, "Switch it on or off")
-      ->check(CLI::IsMember({"on", "off"}))
+      ->transform(as_on_or_off)
       ->type_name("on|off");
   command
       ->add_option("--overcommit", request->overcommit, "Guests may have so many times the memory")
 
       ->type_name("FACTOR");
   command
-      ->add_option("--reserve", request->reserve, "For each host (default: 5%, at least 1024)")
+      ->add_option("--reserve", request->reserve_mib, "For each host (default: 5%, at least 1024)")
 
+      ->transform(in_mib)
+      ->check(CLI::Range(std::int64_t{0}, std::int64_t{100'000'000}))
       ->type_name("MIB");
   add_consent_options(*command, request->operation.order.consent);
   add_operation_options(*command, request->operation);

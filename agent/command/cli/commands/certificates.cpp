@@ -7,6 +7,7 @@
 #include "agent/command/certificates/node_service.hpp"
 #include "agent/command/certificates/node_session.hpp"
 #include "agent/command/certificates/pki_files.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/guest/control/cluster.hpp"
 #include "agent/pacemaker/crm_mon.hpp"
 #include "agent/system/terminal/terminal.hpp"
@@ -159,7 +160,7 @@ std::vector<Subcommand> add_certificates_command(CLI::App& app) {
   certificates::Request& options = order->options;
   CLI::App* words =
       app.add_subcommand("certificates", "Set up, renew and test libvirt's TLS on all nodes");
-  words->add_flag("--dry-run", options.dry_run, "Show the changes without making them");
+
   CLI::Option* nodes =
       words->add_option("--nodes", order->nodes, "Nodes to set up (default: all in the cluster)")
           ->delimiter(',')
@@ -188,7 +189,8 @@ std::vector<Subcommand> add_certificates_command(CLI::App& app) {
       ->excludes(days);
   words->add_flag("--serve", order->serves, "Internal: the part that runs on each node");
   words->footer("Examples:\n  xvm certificates\n  xvm certificates --nodes node1,node2 --dry-run");
-  const auto run = [order] {
+  const auto run = [order](const TextRun& how) {
+    order->options.dry_run = how.is_dry_run;
     if (order->serves) return certificates::serve_requests();
     try {
       return certificates::run_certificates(*order);
@@ -196,7 +198,7 @@ std::vector<Subcommand> add_certificates_command(CLI::App& app) {
       return complain(fault.what());
     }
   };
-  return {{words, run}};
+  return {text_command(words, run)};
 }
 
 }  // namespace xvm::agent

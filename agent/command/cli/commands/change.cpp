@@ -1,6 +1,7 @@
 #include "agent/command/cli/commands/change.hpp"
 
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/operations/change_command.hpp"
 #include "agent/command/status/guest_places.hpp"
 #include "agent/system/terminal/terminal.hpp"
@@ -8,10 +9,12 @@
 namespace xvm::agent {
 namespace {
 
-int announce_and_run(Options& o, const std::vector<std::string>& words) {
+int announce_and_run(Options& o, const std::vector<std::string>& words, bool is_dry_run) {
   if (!find_resource_or_complain(o)) return change_not_announced;
   const auto places = find_places(o);
-  if (places) return run_announced(*places, words, complain);
+  if (places)
+    return is_dry_run ? check_announcement(*places, complain)
+                      : run_announced(*places, words, complain);
   complain(places.error());
   return change_not_announced;
 }
@@ -31,7 +34,9 @@ Subcommand add_change_command(CLI::App& app) {
       ->type_name("[ARG...]")
       ->required();
   add_location_options(*command, *resource);
-  return {command, [resource, words] { return announce_and_run(*resource, *words); }};
+  return text_command(command, [resource, words](const TextRun& run) {
+    return announce_and_run(*resource, *words, run.is_dry_run);
+  });
 }
 
 }  // namespace xvm::agent

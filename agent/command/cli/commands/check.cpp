@@ -3,6 +3,7 @@
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/command/check/cluster_inquiry.hpp"
 #include "agent/command/check/report_text.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/status/metrics.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/terminal/terminal.hpp"
@@ -114,6 +115,7 @@ std::vector<Subcommand> add_check_command(CLI::App& app) {
   words
       ->add_option("--timeout", order->timeout_s,
                    "How long to wait for the next answer (default: 10)")
+      ->transform(in_seconds_as_typed)
       ->check(CLI::Range(0.1, 600.0))
       ->type_name("SECONDS");
   Options& common = order->common;

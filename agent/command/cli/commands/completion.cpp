@@ -4,6 +4,7 @@
 #include "agent/command/cli/commands/explain.hpp"
 #include "agent/command/cli/commands/rule.hpp"
 #include "agent/command/cli/commands/template.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/system/process/command_run.hpp"
 
@@ -45,21 +46,6 @@ bool takes_a_value(const CLI::App& command, const std::string& option) {
 
 Candidates all_resources() { return known_resources(Options().state_folder); }
 
-// Open HA Cluster tells them only for a resource.
-Candidates all_nodes() {
-  Candidates nodes = configured_nodes();
-  if (!nodes.empty()) return nodes;
-  for (const std::string& resource : all_resources()) {
-    Options o;
-    o.resource = resource;
-    if (!complete(o).empty()) continue;
-    for (const std::string& node : settings_of(o).nodelist) {
-      if (std::ranges::count(nodes, node) == 0) nodes.push_back(node);
-    }
-  }
-  return nodes;
-}
-
 Candidates local_domains() {
   const CommandRun run =
       run_command({.program = "/usr/bin/virsh",
@@ -75,15 +61,16 @@ Candidates local_domains() {
 }
 
 Candidates operands_of(const std::string& command, std::size_t given) {
-  if (command == "migrate" && given > 0) return given == 1 ? all_nodes() : Candidates{};
+  if (command == "migrate" && given > 0) return given == 1 ? known_nodes() : Candidates{};
   if (command == "maintenance" && given == 1) return {"on", "off"};
-  if (is_among(command, {"drain", "undrain"})) return given == 0 ? all_nodes() : Candidates{};
+  if (is_among(command, {"drain", "undrain"})) return given == 0 ? known_nodes() : Candidates{};
   if (command == "capacity") return given == 0 ? Candidates{"on", "off"} : Candidates{};
   if (command == "rule" && given == 0) return {"list", "add", "remove"};
   if (command == "rule") return given == 1 ? rule_kinds() : all_resources();
   if (command == "protect") return local_domains();
-  if (is_among(command, {"certificates", "template", "take-over", "plan", "attend", "leave",
-                         "watch", "prepare-boot", "guard", "report"}))
+  if (is_among(command,
+               {"certificates", "template", "take-over", "plan", "attend", "leave", "watch",
+                "prepare-boot", "guard", "report", "rebalance", "follow", "nodes"}))
     return {};
   const bool takes_many =
       is_among(command, {"status", "check", "release", "shutdown", "start", "stop"});
@@ -93,7 +80,7 @@ Candidates operands_of(const std::string& command, std::size_t given) {
 Candidates values_for(const std::string& command, const std::string& option) {
   if (option == "--from" && command == "take-over") return {"VirtualDomain"};
   if (option == "--to" && command == "release") return {"VirtualDomain"};
-  if (is_among(option, {"--to", "--leave", "--node", "--nodes"})) return all_nodes();
+  if (is_among(option, {"--to", "--leave", "--node", "--nodes"})) return known_nodes();
   if (is_among(option, {"-R", "--resource"})) return operands_of(command, 0);
   if (option == "--after") return all_resources();
   if (option == "--method") return explained_methods();

@@ -3,10 +3,10 @@
 #include "agent/cluster/survey/survey.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
 #include "agent/command/lifecycle/foreground_program.hpp"
-#include "agent/guest/control/node_names.hpp"
 #include "agent/guest/control/resource_setup.hpp"
 #include "agent/guest/driver/production_jobs.hpp"
 #include "agent/hypervisor/xen/toolstack_hypervisor.hpp"
+#include "agent/system/config/node_names.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>

@@ -1,6 +1,7 @@
 #include "agent/command/cli/commands/definition.hpp"
 
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/lifecycle/capacity_command.hpp"
 #include "agent/command/lifecycle/definition_command.hpp"
 #include "agent/command/status/guest_places.hpp"
@@ -20,6 +21,8 @@ int print_or_replace_definition(Options& o, DefinitionOrder order) {
   if (!end.is_done) return complain(end.message);
   if (end.definition.empty()) {
     print(end.message + "\n");
+    if (order.only_checks) return all_is_well;
+    if (end.has_changed_files) note_change();
     if (!order.file.empty() || order.uses_edit) update_need_and_warn(o.resource);
     return all_is_well;
   }
@@ -29,6 +32,13 @@ int print_or_replace_definition(Options& o, DefinitionOrder order) {
 }
 
 }  // namespace
+
+std::string definition_in_force(Options options) {
+  if (!complete(options).empty()) return {};
+  const auto places = find_places(options);
+  const DefinitionEnd end = places ? obey_definition_order(*places, {}) : DefinitionEnd{};
+  return end.message + end.definition;
+}
 
 Subcommand add_definition_command(CLI::App& app) {
   auto resource = std::make_shared<Options>();
@@ -60,7 +70,12 @@ Subcommand add_definition_command(CLI::App& app) {
        command->add_flag("--discard-edit", order->discards_edit, "Stop reporting that edit")});
   command->add_flag("--force", order->forces, "Accept a missing, outdated or used disk");
   add_location_options(*command, *resource);
-  return {command, [resource, order] { return print_or_replace_definition(*resource, *order); }};
+  return text_command(command, [resource, order](const TextRun& run) {
+    order->only_checks = run.is_dry_run;
+    return observing(
+        run, [options = *resource] { return definition_in_force(options); },
+        [&] { return print_or_replace_definition(*resource, *order); });
+  });
 }
 
 }  // namespace xvm::agent

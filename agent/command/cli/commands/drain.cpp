@@ -4,6 +4,7 @@
 #include "agent/command/check/service_inquiry.hpp"
 #include "agent/command/cli/commands/operation_options.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/nodes/node_survey.hpp"
 #include "agent/command/operations/leave_outlook.hpp"
 #include "agent/command/operations/node_operations.hpp"
@@ -93,7 +94,10 @@ Outcome drain(DrainRequest& request) {
 }
 
 void add_node_option(CLI::App& command, std::string& node) {
-  command.add_option("NODE", node, "The node")->type_name("NAME")->required();
+  command.add_option("NODE", node, "The node")
+      ->type_name("NAME")
+      ->transform(as_node_name)
+      ->required();
 }
 
 }  // namespace

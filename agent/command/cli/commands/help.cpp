@@ -23,7 +23,7 @@ constexpr std::array help_lines{
     HelpLine{"", "restart, console", "Reboot a guest; connect to its serial console"},
     HelpLine{"", "set, rule", "Change a guest's settings, and where it runs"},
     HelpLine{"", "maintenance", "Make the cluster leave a guest alone, or end that"},
-    HelpLine{"", "migrate", "Live-migrate a guest to another node (alias: switch)"},
+    HelpLine{"", "migrate, rebalance", "Live-migrate a guest (alias: switch); even out nodes"},
     HelpLine{"", "edit, definition", "Edit, print or replace domain XML (alias: dumpxml)"},
     HelpLine{"", "change", "Run a snapshot or backup command safely"},
     HelpLine{"Nodes", "drain, undrain", "Migrate all guests away from a node, and back"},

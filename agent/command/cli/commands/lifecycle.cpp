@@ -1,6 +1,9 @@
 #include "agent/command/cli/commands/lifecycle.hpp"
 
 #include "agent/cluster/gds/cluster_commands.hpp"
+#include "agent/command/cli/commands/definition.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/lifecycle/edit_command.hpp"
 #include "agent/command/lifecycle/protect_command.hpp"
 #include "agent/command/lifecycle/release_command.hpp"
@@ -10,8 +13,6 @@
 
 namespace xvm::agent {
 namespace {
-
-constexpr const char* dry_run_help = "Make every check, but change nothing";
 
 bool is_open_ha_cluster() { return cluster_commands_present(Options().cluster_commands); }
 
@@ -49,23 +50,22 @@ Subcommand add_protect(CLI::App& app) {
                   "Accept a cluster without fencing (for tests only)");
   words->add_flag("--allow-unlocked-disks", wishes.allows_unlocked_disks,
                   "Accept a SAN or network disk that no lock keeps from a second writer");
-  words->add_flag("--dry-run", given->mode.is_dry_run, dry_run_help);
-  words
-      ->add_flag("--no-wait", given->mode.does_not_wait,
-                 "Return once the cluster has the resources, without a check")
-      ->excludes("--dry-run");
+
+  words->add_flag("--no-wait", given->mode.does_not_wait,
+                  "Return once the cluster has the resources, without a check");
   words->footer(
       "Examples:\n  xvm protect --all\n  xvm protect web --priority 10 --after db\n"
       "  xvm protect web --peer-uri qemu+ssh://root@%n/system");
-  return {words, [given] {
-            if (!given->all && given->wishes.guests.empty()) {
-              return misused("protect: name a guest, or pass --all");
-            }
-            if (is_open_ha_cluster()) {
-              return complain("protect needs Pacemaker; under Open HA Cluster use xvm_register");
-            }
-            return protect_guests(given->wishes, given->mode);
-          }};
+  return text_command(words, [given](const TextRun& run) {
+    given->mode.is_dry_run = run.is_dry_run;
+    if (!given->all && given->wishes.guests.empty()) {
+      return misused("protect: name a guest, or pass --all");
+    }
+    if (is_open_ha_cluster()) {
+      return complain("protect needs Pacemaker; under Open HA Cluster use xvm_register");
+    }
+    return protect_guests(given->wishes, given->mode);
+  });
 }
 
 Subcommand add_edit(CLI::App& app) {
@@ -80,12 +80,18 @@ Subcommand add_edit(CLI::App& app) {
       ->type_name("FILE");
   words->add_flag("--force", wishes->forces,
                   "Accept a missing or superseded disk, and schema violations");
-  words->add_flag("--dry-run", wishes->is_dry_run, dry_run_help);
+
   words->footer(
       "The change takes effect when the guest is next started.\n\n"
       "Examples:\n  xvm edit web\n  xvm definition web | sed 's/old.iso/new.iso/' | "
       "xvm edit web --file -");
-  return {words, [wishes] { return edit_guest(*wishes); }};
+  return text_command(words, [wishes](const TextRun& run) {
+    if (run.as_json && wishes->file.empty()) return misused("edit: --json needs --file");
+    wishes->is_dry_run = run.is_dry_run;
+    return observing(
+        run, [&] { return definition_in_force(wishes->options); },
+        [&] { return edit_guest(*wishes); });
+  });
 }
 
 Subcommand add_release(CLI::App& app) {
@@ -115,32 +121,33 @@ Subcommand add_release(CLI::App& app) {
       ->add_option("--node", wishes.node,
                    "Define a guest that is off on this node (default: where it ran last)")
       ->type_name("NODE")
+      ->transform(as_node_name)
       ->excludes(to);
-  CLI::Option* dry_run = words->add_flag("--dry-run", wishes.is_dry_run, dry_run_help);
-  CLI::Option* no_wait = words
-                             ->add_flag("--no-wait", wishes.does_not_wait,
-                                        "Let the services finish, unless a guest has a TPM or UEFI")
-                             ->excludes(dry_run);
+
+  CLI::Option* no_wait =
+      words->add_flag("--no-wait", wishes.does_not_wait,
+                      "Let the services finish, unless a guest has a TPM or UEFI");
   words
       ->add_flag("--resume", given->resumes,
                  "Finish earlier releases on this node, as the ha-xvm service does")
       ->excludes(guests)
       ->excludes(all)
-      ->excludes(no_wait)
-      ->excludes(dry_run);
+      ->excludes(no_wait);
   words->footer("Examples:\n  xvm release web\n  xvm release web db --to VirtualDomain");
-  return {words, [given] {
-            if (!given->resumes && !given->all && given->wishes.guests.empty()) {
-              return misused("release: name a guest, or pass --all");
-            }
-            if (is_open_ha_cluster()) {
-              return complain(
-                  "release needs Pacemaker; under Open HA Cluster delete the resource that "
-                  "xvm_register made (clrs delete), then run xvm forget");
-            }
-            given->wishes.to_virtual_domain = !given->agent.empty();
-            return given->resumes ? resume_releases() : release_guests(given->wishes);
-          }};
+  return text_command(words, [given](const TextRun& run) {
+    given->wishes.is_dry_run = run.is_dry_run;
+    if (given->resumes && run.is_dry_run) return misused("release: --resume has no dry run");
+    if (!given->resumes && !given->all && given->wishes.guests.empty()) {
+      return misused("release: name a guest, or pass --all");
+    }
+    if (is_open_ha_cluster()) {
+      return complain(
+          "release needs Pacemaker; under Open HA Cluster delete the resource that "
+          "xvm_register made (clrs delete), then run xvm forget");
+    }
+    given->wishes.to_virtual_domain = !given->agent.empty();
+    return given->resumes ? resume_releases() : release_guests(given->wishes);
+  });
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include "agent/command/cli/commands/operation_options.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/operations/guest_operations.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -22,7 +23,7 @@ Subcommand add_maintenance_command(CLI::App& app) {
       ->type_name("NAME");
   command->add_flag("--all", *is_for_all, "All of ha-xvm's guests");
   command->add_option("MODE", *mode, "Whether it is in maintenance")
-      ->check(CLI::IsMember({"on", "off"}))
+      ->transform(as_on_or_off)
       ->type_name("on|off");
   add_consent_options(*command, request->order.consent);
   add_operation_options(*command, *request);
@@ -30,7 +31,7 @@ Subcommand add_maintenance_command(CLI::App& app) {
       command, [request, mode, is_for_all] {
         std::string& guest = request->locations.resource;
         if (*is_for_all && mode->empty()) std::swap(guest, *mode);
-        if (guest.empty() != *is_for_all || (*mode != "on" && *mode != "off"))
+        if (guest.empty() != *is_for_all || !as_on_or_off(*mode).empty())
           return misused("specify a guest or --all, and on or off (see xvm maintenance --help)");
         ResourceNames names(*is_for_all ? 0 : 1, guest);
         if (std::string wrong = prepare_operation(*request, names); !wrong.empty())

@@ -3,6 +3,7 @@
 #include "agent/cluster/storage/guests_on_storage.hpp"
 #include "agent/command/cli/commands/operation_options.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/operations/guest_operations.hpp"
 #include "agent/command/operations/migration_cancel.hpp"
 #include "agent/command/operations/power_cuts.hpp"
@@ -23,7 +24,7 @@ struct MigrateRequest {
 };
 
 Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, const SwitchEnd& end) {
-  Outcome outcome{.has_changed = end.error.empty(),
+  Outcome outcome{.has_changed = end.error.empty() && end.has_changed,
                   .error = end.error,
                   .planned = end.planned,
                   .needs_attention = end.exit_code != all_is_well};
@@ -33,13 +34,14 @@ Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, cons
   return outcome;
 }
 
-SwitchEnd cancel(const SwitchOrder& order) {
-  const auto outcome = is_by_pacemaker(order)
-                           ? cancel_job(order.common.resource, operation_for(order))
-                           : std::nullopt;
-  if (!outcome) return call_off(order);
+SwitchEnd cancel(const SwitchOrder& order, bool is_dry_run) {
+  OperationOrder operation = operation_for(order);
+  operation.is_dry_run = is_dry_run;
+  const auto outcome =
+      is_by_pacemaker(order) ? cancel_job(order.common.resource, operation) : std::nullopt;
+  if (!outcome) return call_off(order, is_dry_run);
   if (!outcome->error.empty()) return {.error = outcome->error};
-  return {.exit_code = all_is_well, .output = outcome->summary + "\n"};
+  return {.exit_code = all_is_well, .output = outcome->summary + "\n", .has_changed = !is_dry_run};
 }
 
 int migrate_or_cancel(MigrateRequest& request) {
@@ -55,11 +57,11 @@ int migrate_or_cancel(MigrateRequest& request) {
     return complain("--no-wait needs Pacemaker");
   if (!request.as_json)
     order.warn = [](const std::string& line) { std::fprintf(stderr, "%s\n", line.c_str()); };
-  if (request.is_dry_run || request.does_not_wait)
+  if (!request.cancels && (request.is_dry_run || request.does_not_wait))
     return report({.as_json = request.as_json}, submit_migration(order, request.is_dry_run));
   if (!request.as_json) order.tell = show_progress;
   const OperationRequest operation{.locations = order.common, .as_json = request.as_json};
-  SwitchEnd end = request.cancels ? cancel(order) : switch_over(order);
+  SwitchEnd end = request.cancels ? cancel(order, request.is_dry_run) : switch_over(order);
   Outcome outcome = outcome_of(order, request, end);
   if (request.as_json) return report(operation, std::move(outcome));
   const std::size_t told = outcome.warnings.size();
@@ -87,8 +89,9 @@ Subcommand add_migrate_command(CLI::App& app) {
       "xvm migrate web node2\nxvm migrate web --cancel");
   command->alias("switch");
   add_resource_option(*command, order.common);
-  CLI::Option* to =
-      command->add_option("--to,NODE", order.target, "The destination node")->type_name("NAME");
+  CLI::Option* to = command->add_option("--to,NODE", order.target, "The destination node")
+                        ->type_name("NAME")
+                        ->transform(as_node_name);
   command
       ->add_flag("--cancel", request->cancels,
                  "Cancel the migration in progress; the guest\nstays on the source")
@@ -97,8 +100,7 @@ Subcommand add_migrate_command(CLI::App& app) {
                     "If it cannot migrate, reboot the guest\non the destination");
   command->add_flag("--allow-stop", order.allows_stop, "Shut down guests that have to make way");
   add_abort_backup_option(*command, order.aborts_backup);
-  command->add_flag("--dry-run", request->is_dry_run, "Only show what Pacemaker would do")
-      ->excludes("--cancel");
+  command->add_flag("--dry-run", request->is_dry_run, "Only show what would happen");
   command->add_flag("--no-wait", request->does_not_wait, "Return once the cluster has the request")
       ->excludes("--cancel")
       ->excludes("--dry-run");

@@ -57,7 +57,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
   request.order.crm = request.order.crm.with_live_cib();
   request.order.diagnose = [locations](const std::string& resource) {
     return without_numbers(
-        fmt::format("{}", fmt::join(situation_of(locations, resource).remarks, "; ")));
+        fmt::format("{}", fmt::join(texts_of(situation_of(locations, resource).findings), "; ")));
   };
   request.order.find_storage_losses = storage_loss_finder(locations.state_folder);
   if (request.as_json) return {};

@@ -3,6 +3,7 @@
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/cluster/storage/guests_on_storage.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/operations/leave_outlook.hpp"
 #include "agent/command/operations/node_operations.hpp"
 #include "agent/system/terminal/terminal.hpp"
@@ -58,6 +59,7 @@ Subcommand add_plan_command(CLI::App& app) {
       "xvm plan --leave node1");
   command->add_option("--leave", request->node, "The node to drain (required)")
       ->type_name("NODE")
+      ->transform(as_node_name)
       ->required();
   add_json_option(*command, request->as_json);
   add_timeout_option(*command, request->timeout);

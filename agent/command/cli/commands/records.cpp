@@ -1,6 +1,7 @@
 #include "agent/command/cli/commands/records.hpp"
 
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/lifecycle/record_place.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -13,13 +14,13 @@ struct RecordsRequest {
   bool resets = false;
 };
 
-int move_or_reset_records(RecordsRequest& request) {
+int move_or_reset_records(RecordsRequest& request, bool is_dry_run) {
   if (!find_resource_or_complain(request.resource)) return refused_or_failed;
   if (request.resets != request.place.empty()) {
     return complain("records: specify either --in or --reset");
   }
-  return report(request.resets ? reset_records(request.resource)
-                               : move_records(request.resource, request.place, {}));
+  return report(request.resets ? reset_records(request.resource, is_dry_run)
+                               : move_records(request.resource, request.place, {}, is_dry_run));
 }
 
 }  // namespace
@@ -34,7 +35,9 @@ Subcommand add_records_command(CLI::App& app) {
       ->type_name("PLACE");
   command->add_flag("--reset", request->resets, "Remove the claim of a guest that was deleted");
   add_location_options(*command, request->resource);
-  return {command, [request] { return move_or_reset_records(*request); }};
+  return text_command(command, [request](const TextRun& run) {
+    return move_or_reset_records(*request, run.is_dry_run);
+  });
 }
 
 }  // namespace xvm::agent

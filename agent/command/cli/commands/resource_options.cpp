@@ -3,6 +3,7 @@
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/cluster/node/joined_nodes.hpp"
 #include "agent/cluster/survey/known_resources.hpp"
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/command/operations/manual_actions.hpp"
 #include "agent/pacemaker/client.hpp"
 #include "agent/pacemaker/crm_mon.hpp"
@@ -59,6 +60,7 @@ void add_json_option(CLI::App& command, bool& as_json) {
 void add_timeout_option(CLI::App& command, std::int64_t& seconds, const std::string& description) {
   command.add_option("--timeout", seconds, fmt::format("{} (default: {})", description, seconds))
       ->type_name("SECONDS")
+      ->transform(in_whole_seconds)
       ->check(CLI::Range(std::int64_t{1}, std::int64_t{86'400}));
 }
 
@@ -67,6 +69,7 @@ void add_timeout_option(CLI::App& command, AnswerTimeout& timeout) {
       .add_option("--timeout,--patience", timeout.seconds,
                   "Time for all nodes to answer (default: 2)")
       ->type_name("SECONDS")
+      ->transform(in_seconds_as_typed)
       ->check(CLI::Range(0.1, 600.0));
 }
 

@@ -6,6 +6,7 @@
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/command/operations/rule_operations.hpp"
 
+#include "agent/command/cli/commands/typed_options.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
 #include <fmt/format.h>
@@ -75,6 +76,10 @@ int run_rule(RuleRequest& request) {
                                has_partner    ? "OTHER..."
                                : has_one_node ? "NODE"
                                               : "NODE..."));
+  }
+  for (std::size_t i = 1; !has_partner && i < rule.names.size(); ++i) {
+    if (const std::string wrong = as_node_name(rule.names[i]); !wrong.empty())
+      return misused(wrong);
   }
   // A name that is no guest's may be another resource's.
   for (std::size_t i = 0; i < (has_partner ? rule.names.size() : 1); ++i) {

@@ -2,6 +2,7 @@
 
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/host/node_shutdown.hpp"
 #include "agent/command/operations/manual_actions.hpp"
 #include "agent/guest/history/request.hpp"
@@ -16,6 +17,19 @@ struct ShutdownRequest {
   std::int64_t timeout_s = 300;
   bool with_host = false;
 };
+
+WantedResources resources_of(const ShutdownRequest& request) {
+  return wanted_resources(request.locations, request.resources)
+      .value_or(WantedResources{.has_unusable = true});
+}
+
+int check_shutdown(const ShutdownRequest& request) {
+  const WantedResources wanted = resources_of(request);
+  int code = wanted.has_unusable ? refused_or_failed : all_is_well;
+  for (const Options& o : wanted.usable)
+    code = std::max(code, report(shut_down_here(o, 0, {}, true)));
+  return code;
+}
 
 int shut_guests_down(const ShutdownRequest& request) {
   const HostPrograms programs;
@@ -53,7 +67,12 @@ Subcommand add_shutdown_command(CLI::App& app) {
   command->add_flag("--with-host", request->with_host, "Only if this host is shutting down");
   add_timeout_option(*command, request->timeout_s, "Time for each guest");
   add_location_options(*command, request->locations);
-  return {command, [request] { return shut_guests_down(*request); }};
+  return text_command(command, [request](const TextRun& run) {
+    if (run.is_dry_run) return check_shutdown(*request);
+    return observing(
+        run, [&] { return state_on_this_node(resources_of(*request).usable); },
+        [&] { return shut_guests_down(*request); });
+  });
 }
 
 }  // namespace xvm::agent

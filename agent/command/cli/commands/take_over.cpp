@@ -3,6 +3,7 @@
 #include "agent/cluster/node/take_over_lock.hpp"
 #include "agent/cluster/ocf/own_name.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
+#include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/lifecycle/live_pacemaker.hpp"
 #include "agent/command/lifecycle/take_over.hpp"
 #include "agent/hypervisor/node_lacks.hpp"
@@ -62,10 +63,13 @@ Subcommand add_take_over_command(CLI::App& app) {
   command->add_option("--without", request->without, "Parameters to drop; a refusal names them")
       ->type_name("NAME,...")
       ->delimiter(',');
-  command->add_flag("--dry-run", request->is_dry_run, "Only show what would change");
+
   command->add_flag("--resume", request->only_resumes, "Only finish one that was killed");
   add_state_directory_option(*command, request->state_folder);
-  return {command, [request] { return take_over_guests(*request); }};
+  return text_command(command, [request](const TextRun& run) {
+    request->is_dry_run = run.is_dry_run;
+    return take_over_guests(*request);
+  });
 }
 
 }  // namespace xvm::agent

@@ -9,10 +9,7 @@
 namespace xvm::agent {
 
 // The gravest first.
-std::vector<std::string> remarks_on(const Situation& situation);
-
-// The remark on a node whose hypervisor does not answer; the same for each of its guests.
-std::string remark_on_silence(const NodeSituation& node);
+Problems problems_of(const Situation& situation);
 
 // A node that never had the guest refuses its first probe, and Pacemaker hears "not running".
 bool has_found_nothing(const Decision& decision, const NodeSituation& node);
@@ -23,7 +20,5 @@ bool is_obsolete(const OwedByNode& debt, const Situation& situation);
 // The last decision on the node, which must have one. A cluster manager follows a failed start with
 // a stop: while the guest is wanted and off, the start counts.
 const Decision& last_that_counts(const Situation& situation, const NodeSituation& node);
-
-std::string remark_on_fault(const NodeSituation& node, const ReportedFault& fault);
 
 }  // namespace xvm::agent

@@ -1,4 +1,4 @@
-#include "agent/guest/control/node_names.hpp"
+#include "agent/system/config/node_names.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,6 +1,5 @@
-#include "agent/cluster/placement/rule_members.hpp"
+#include "agent/pacemaker/rule_members.hpp"
 
-#include "agent/cluster/placement/placement_text.hpp"
 #include "agent/pacemaker/rules.hpp"
 
 #include <fmt/format.h>
@@ -45,6 +44,13 @@ std::vector<placement::Rule> RuleMembers::expand(const placement::Rule& rule) co
   return all;
 }
 
+std::vector<placement::Rule> RuleMembers::expand(const std::vector<placement::Rule>& rules) const {
+  std::vector<placement::Rule> all;
+  for (const placement::Rule& rule : rules)
+    std::ranges::move(expand(rule), std::back_inserter(all));
+  return all;
+}
+
 std::vector<std::string> RuleMembers::bound_by(const placement::Rule& rule) const {
   std::vector<std::string> all = members_of(rule.resource);
   for (const std::string& partner : members_of(rule.partner)) {
@@ -64,7 +70,7 @@ std::optional<bool> RuleMembers::is_met(const placement::Rule& rule,
                                         const placement::Places& places) const {
   std::optional<bool> by_all;
   for (const placement::Rule& one : expand(rule)) {
-    const std::optional<bool> by_one = agent::is_met(one, places);
+    const std::optional<bool> by_one = placement::is_met(one, places);
     if (by_one == false) return false;
     if (by_one) by_all = true;
   }

@@ -18,6 +18,7 @@ class RuleMembers {
 
   // One for each member, or pair of members.
   std::vector<placement::Rule> expand(const placement::Rule& rule) const;
+  std::vector<placement::Rule> expand(const std::vector<placement::Rule>& rules) const;
   // Those on either side, in the order of the rule.
   std::vector<std::string> bound_by(const placement::Rule& rule) const;
   // "licensed (web, db) must not run on n2"
