@@ -40,7 +40,8 @@ function progressOf({ planned }, guests) {
 }
 
 /** @param {import('./xvm.js').Answer<Outcome>} end */
-function verdictOf({ data, error }) {
+function verdictOf({ data, error, isLost }) {
+  if (isLost) return { tone: 'warning', word: 'contact is lost' };
   if (error) return { tone: 'danger', word: 'failed' };
   if (data?.needs_attention) return { tone: 'warning', word: 'needs attention' };
   return { tone: 'success', word: 'done' };
@@ -102,8 +103,9 @@ export class Activity {
       this.#runs = this.#runs.filter((other) => other !== run);
       repaint();
     };
-    const { data, error } = end;
-    const lines = [error, data?.summary, ...(data ? outcomeLines(data) : [])];
+    const { data, error, isLost } = end;
+    const lost = 'The cluster may go on with it. Its jobs and its history will tell.';
+    const lines = [isLost ? lost : error, data?.summary, ...(data ? outcomeLines(data) : [])];
     return h('div', { key: `${id}`, class: `alert ${tone}` },
       button('Dismiss', dismiss, { kind: 'link' }),
       h('strong', {}, `${title}: ${word}`),

@@ -1,5 +1,6 @@
 // What several views know of the cluster, and when the costly answers have to be renewed.
 import { guestsOf, nodesOf } from './cluster_state.js';
+import { LastKnown } from './last_known.js';
 import { Poll } from './poll.js';
 import { ask } from './xvm.js';
 
@@ -11,14 +12,19 @@ async function askStatus() {
 
 export class Cluster {
   /** @type {Poll<Situation[]>} */
-  status = new Poll(askStatus);
+  status = new Poll(askStatus, 15_000);
   /** @type {Poll<CapacityReport>} */
   capacity = new Poll(() => ask(['capacity']));
+  /** @type {Poll<NodeList>} */
+  hosts = new Poll(() => ask(['nodes']));
+  /** @type {Poll<{jobs: ListedJob[]}>} */
+  jobs = new Poll(() => ask(['jobs']));
   /** @type {import('./cluster_state.js').Guest[]} */
   guests = [];
   /** @type {import('./cluster_state.js').ClusterNode[]} */
   nodes = [];
   #digest = '';
+  #lastKnown = new LastKnown();
 
   /** @param {Poll<CheckReport>} check */
   constructor(check) {
@@ -27,8 +33,9 @@ export class Cluster {
 
   /** Takes in the last answers. Returns whether a node or a guest has changed its state. */
   update() {
-    this.guests = guestsOf(this.status.data ?? []);
-    this.nodes = nodesOf(this.guests, this.capacity.data?.nodes);
+    const { data, timeMs } = this.status;
+    this.guests = guestsOf(data ?? [], (guest) => this.#lastKnown.of(guest, timeMs));
+    this.nodes = nodesOf(guestsOf(data ?? []), this.capacity.data?.nodes);
     if (!this.status.data) return false;
     const before = this.#digest;
     this.#digest = JSON.stringify([

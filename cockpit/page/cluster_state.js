@@ -113,11 +113,12 @@ function guestOf(situation) {
 /**
  * Problems first. The others keep their places while they start, stop and migrate.
  * @param {Situation[]} situations
+ * @param {(guest: Guest) => Guest} shown
  */
-export function guestsOf(situations) {
+export function guestsOf(situations, shown = (guest) => guest) {
   const rank = (/** @type {Guest} */ { tone, state }) =>
     tone === 'danger' ? 3 : tone === 'warning' ? 2 : Number(state === 'unknown');
-  const guests = situations.map(guestOf);
+  const guests = situations.map(guestOf).map((guest) => shown(guest));
   return guests.sort((a, b) => rank(b) - rank(a) || byName(a.resource, b.resource));
 }
 

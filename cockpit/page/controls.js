@@ -2,7 +2,7 @@
 import { h } from './dom.js';
 import { closeMenu, menu } from './menu.js';
 import {
-  forceOff, forceRestart, maintenance, migrate, release, restart, start, stop,
+  cancelMigration, forceOff, forceRestart, maintenance, migrate, release, restart, start, stop,
 } from './operations.js';
 import { button } from './widgets.js';
 
@@ -61,7 +61,7 @@ export class Controls {
     const needsStart = !isActive || isDisabled || situation.nodes.some(({ banned }) => banned);
     const hasTarget = situation.nodes.some((n) => n.member !== false && !nodes.includes(n.node));
     return this.buttons([
-      isActive && hasTarget && migrate(guest),
+      state === 'migrating' ? cancelMigration(resource) : isActive && hasTarget && migrate(guest),
       needsStart && start(resource),
       !isDisabled && stop(resource),
     ], [

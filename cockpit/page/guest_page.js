@@ -8,7 +8,7 @@ import { Timeline } from './timeline.js';
 import {
   button, card, cell, empty, failureOf, label, nameCell, notice, stateLabels, table, waiting,
 } from './widgets.js';
-import { availabilityText, byName, counted, fateText, timeText } from './wording.js';
+import { availabilityText, byName, counted, eventText, fateText, timeText } from './wording.js';
 import { ask, QUESTION_TIMEOUT_MS, xvmText } from './xvm.js';
 
 /**
@@ -107,7 +107,8 @@ export class GuestPage {
     const own = availability.find(({ resource }) => resource === this.resource);
     const timeline = new Timeline(periods);
     const rows = events.slice(-this.#eventCount).reverse().map(({ time_ms: ms, text }) =>
-      h('tr', {}, h('td', { class: 'word' }, timeText(ms)), h('td', { class: 'prose' }, text)));
+      h('tr', {},
+        h('td', { class: 'word' }, timeText(ms)), h('td', { class: 'prose' }, eventText(text))));
     const more = () => {
       this.#eventCount += MORE_EVENTS;
       repaint();

@@ -7,7 +7,9 @@ import {
   button, card, cell, checkbox, empty, failureOf, guestCell, nameCell, notice, select, table,
   waiting,
 } from './widgets.js';
-import { availabilityText, byName, counted, durationText, timeText } from './wording.js';
+import {
+  availabilityText, byName, counted, durationText, eventText, timeText,
+} from './wording.js';
 import { xvm } from './xvm.js';
 
 // The events must not be 500 lanes away.
@@ -104,7 +106,7 @@ export class HistoryTab {
       h('tr', {},
         h('td', { class: 'word' }, timeText(ms)),
         nameCell(resource),
-        h('td', { class: 'prose' }, text)));
+        h('td', { class: 'prose' }, eventText(text))));
     const more = () => {
       this.#eventCount += EVENTS_AT_ONCE;
       repaint();

@@ -1,5 +1,6 @@
 // The page: its tabs, and which questions to xvm each of them keeps asking.
 import { Activity } from './activity.js';
+import { Changes } from './changes.js';
 import { CheckTab } from './check_tab.js';
 import { Cluster } from './cluster.js';
 import { Controls } from './controls.js';
@@ -19,10 +20,19 @@ const cluster = new Cluster(check.poll);
 let guestPage = null;
 
 /** These are asked seldom, but again whenever the status shows a change. */
-const costlyPolls = () => [check.poll, cluster.capacity, history.poll, ...guestPage?.polls ?? []];
+const costlyPolls = () =>
+  [check.poll, cluster.capacity, cluster.hosts, history.poll, ...guestPage?.polls ?? []];
+
+const changes = new Changes((isConfiguration) => {
+  cluster.status.hurry();
+  if (!isConfiguration) return;
+  cluster.jobs.hurry();
+  for (const poll of costlyPolls()) poll.outdate();
+  repaint();
+});
 
 const activity = new Activity(() => {
-  for (const poll of [cluster.status, ...costlyPolls()]) poll.expire();
+  for (const poll of [cluster.status, cluster.jobs, ...costlyPolls()]) poll.expire();
 });
 const dialog = new PlanDialog((order, planned) => activity.begin(order, planned));
 const controls = new Controls((one) => dialog.open(one), (subject) => activity.isBusy(subject));
@@ -59,12 +69,13 @@ function openGuest(resource) {
 
 /** @param {string} tab */
 function pace(tab) {
-  const { status, capacity } = cluster;
+  const { status, capacity, hosts, jobs } = cluster;
   status.pace(activity.isBusy() ? 1_000 : tab === '' ? 5_000 : 60_000);
   // Where xvm status fails, as without administrative access, the others would too.
   const isWatched = tab === '' && status.data !== null;
   check.poll.pace(tab === 'check' ? Infinity : isWatched ? 300_000 : 0);
-  capacity.pace(isWatched && !guestPage ? 60_000 : 0);
+  for (const poll of [capacity, hosts, jobs]) poll.pace(isWatched && !guestPage ? 60_000 : 0);
+  changes.follow(status.data !== null && !cockpit.hidden);
   history.poll.pace(tab === 'history' ? 60_000 : 0);
   for (const poll of guestPage?.polls ?? []) poll.pace(isWatched ? 30_000 : 0);
 }
@@ -87,4 +98,5 @@ function paint() {
 
 followTheme();
 cockpit.addEventListener('locationchanged', repaint);
+cockpit.addEventListener('visibilitychange', repaint);
 paintWith(paint);

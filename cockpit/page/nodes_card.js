@@ -1,8 +1,8 @@
 // A tile for each node: its state, its memory and its faults.
 import { h } from './dom.js';
-import { drain, switchCapacityOn, undrain } from './operations.js';
+import { drain, rebalance, switchCapacityOn, undrain } from './operations.js';
 import { card, label } from './widgets.js';
-import { counted, sizeText } from './wording.js';
+import { counted, sizeText, timeText } from './wording.js';
 
 /** @typedef {import('./controls.js').Controls} Controls */
 
@@ -20,12 +20,29 @@ function memoryBar({ pool, used_mib: used, capacity_mib: capacity }) {
       h('div', { style: { width: `${100 * share}%` } })));
 }
 
+/** @param {ListedNode} host */
+function drainView({ state, drained_ms: ms, drained_by: user, reason, ...host }) {
+  if (state !== 'standby' && state !== 'draining') return [];
+  const since = `Drained ${timeText(ms)}${user && ` by ${user}`}${reason && `: ${reason}`}`;
+  return [
+    host.safe_to_reboot ? h('small', {}, label('success', 'safe to reboot'))
+      : h('small', { class: 'problem' }, `Not safe to reboot: ${host.obstacles.join('; ')}`),
+    ms > 0 && h('small', { class: 'note' }, since),
+  ];
+}
+
 /**
  * @param {import('./cluster_state.js').ClusterNode} node
+ * @param {ListedNode | undefined} host
  * @param {Controls} controls
  */
-function nodeTile(node, controls) {
+function nodeTile(node, host, controls) {
   const { name, state, tone, tags, guests, version, faults, memory } = node;
+  // Its state has a label of its own.
+  const others = (host?.problems ?? [])
+    .filter(({ problem }) => !['node-offline', 'node-unclean'].includes(problem))
+    .map(({ text }) => text.replace(`${name}: `, ''))
+    .filter((text) => !faults.some((fault) => text.includes(fault) || fault.includes(text)));
   const facts = [guests !== null && counted(guests, 'guest'), version && `ha-xvm ${version}`];
   return h('li', { key: name, class: tone },
     h('h3', {}, name),
@@ -33,21 +50,25 @@ function nodeTile(node, controls) {
     h('span', { class: 'note' }, facts.filter(Boolean).join(', ')),
     controls.buttons([node.canDrain && drain(name), node.canUndrain && undrain(name)]),
     memory.map(memoryBar),
-    faults.map((fault) => h('small', { class: 'problem' }, fault)));
+    host ? drainView(host) : [],
+    [...faults, ...others].map((fault) => h('small', { class: 'problem' }, fault)));
 }
 
 /**
  * @param {import('./cluster.js').Cluster} cluster
  * @param {Controls} controls
  */
-export function nodesCard({ nodes, guests, capacity }, controls) {
+export function nodesCard({ nodes, guests, capacity, hosts, status }, controls) {
   const { data: report, error, isUnsupported } = capacity;
   const isOff = report?.on === false && guests.length > 0;
   const note = error && !isUnsupported ? `Cannot read their memory: ${error}`
     : isOff ? 'Capacity is off, so a failover can overfill a node.'
     : Number(report?.overcommit) > 1 ? `Memory counts ${report?.overcommit} times (overcommit).`
     : '';
-  const tools = [isOff && controls.buttons([switchCapacityOn()])];
+  const tools = [controls.buttons([isOff && switchCapacityOn(), guests.length > 0 && rebalance()])];
+  // An old answer is no promise.
+  const listed = hosts.isOutdated || hosts.isStale || status.isStale ? [] : hosts.data?.nodes ?? [];
   return nodes.length > 0 && card({ id: 'nodes', title: 'Nodes', note, tools },
-    h('ul', { class: 'tiles' }, nodes.map((node) => nodeTile(node, controls))));
+    h('ul', { class: 'tiles' }, nodes.map((node) =>
+      nodeTile(node, listed.find(({ name }) => name === node.name), controls))));
 }

@@ -24,7 +24,7 @@
  * @property {string} [caution] what no plan shows
  * @property {boolean} [isDisruptive]
  * @property {boolean} [interrupts] it is offered during another operation on its subject
- * @property {boolean} [printsText] the command has no --json
+ * @property {boolean} [hasLongSummary] the summary is its plan, and its result
  */
 
 /**
@@ -52,6 +52,25 @@ export function migrate({ resource, nodes, situation }) {
     options: ['--allow-reboot'],
   };
 }
+
+/** @type {(resource: string) => Operation} */
+export const cancelMigration = (resource) => ({
+  verb: 'Cancel migration',
+  subject: resource,
+  about: 'Ends the copy. The guest keeps running where it is.',
+  words: () => ['migrate', '--cancel'],
+  title: () => `Cancel the migration of ${resource}`,
+  interrupts: true,
+});
+
+/** @type {() => Operation} */
+export const rebalance = () => ({
+  verb: 'Rebalance',
+  subject: 'the nodes',
+  about: 'Evens out the memory of the nodes with few live migrations. No guest is rebooted.',
+  words: () => ['rebalance'],
+  names: () => [],
+});
 
 /** @type {(resource: string) => Operation} */
 export const start = (resource) => ({
@@ -143,7 +162,7 @@ export const protect = (known) => ({
       hint: 'Optional. When not all guests fit, those with a higher number run.',
     },
   ],
-  printsText: true,
+  hasLongSummary: true,
 });
 
 /** @type {(resource: string) => Operation} */
@@ -153,7 +172,7 @@ export const release = (resource) => ({
   about: 'Returns the guest to plain libvirt, without a restart. It no longer fails over.',
   words: () => ['release'],
   isDisruptive: true,
-  printsText: true,
+  hasLongSummary: true,
 });
 
 /** @type {(resource: string, setting: GuestSetting) => Operation} */

@@ -1,4 +1,4 @@
-import { xvm, xvmText } from './xvm.js';
+import { xvm } from './xvm.js';
 
 const CONSENTS = ['--allow-reboot', '--allow-stop', '--allow-unlocked-disks'];
 export const PLAN_TIMEOUT_MS = 300_000;
@@ -59,9 +59,8 @@ export class Order {
    * @returns {Promise<import('./xvm.js').Answer<Outcome>>}
    */
   async #run(words, timeoutMs) {
-    if (!this.operation.printsText) return xvm(words, this.names, timeoutMs);
-    const { data, error, needsAttention = false } = await xvmText(words, this.names, timeoutMs);
-    const nothing = { planned: [], resources: [], warnings: [], summary: '' };
-    return { data: { ...nothing, text: data ?? '', needs_attention: needsAttention }, error };
+    const answer = await xvm(words, this.names, timeoutMs);
+    if (!answer.data || !this.operation.hasLongSummary) return answer;
+    return { ...answer, data: { ...answer.data, text: answer.data.summary, summary: '' } };
   }
 }

@@ -1,18 +1,12 @@
 // The fields and options of an order, in its dialog.
 import { h } from './dom.js';
 import { checkbox, select } from './widgets.js';
+import { optionTexts } from './wording.js';
 
 /**
  * @typedef {import('./order.js').Order} Order
  * @typedef {(order: Order, isTyping?: boolean) => void} Choose
  */
-
-const optionTexts = new Map([
-  ['--allow-reboot', 'Accept that guests are rebooted'],
-  ['--allow-stop', 'Accept that guests are stopped'],
-  ['--allow-unlocked-disks', 'Accept that only the cluster keeps a second writer from its disks'],
-  ['--stay', 'Leave those guests where they are'],
-]);
 
 /**
  * @param {import('./operations.js').Field} field
@@ -49,5 +43,5 @@ export const orderForm = (order, refusal, choose) =>
       h('div', { key: field.name, id: `field-${field.name}`, class: 'field' },
         fieldView(field, order, choose))),
     order.offeredOptions(refusal).map((option) =>
-      checkbox(`${optionTexts.get(option)} (${option})`, order.options.includes(option), () =>
+      checkbox(optionTexts.get(option) ?? option, order.options.includes(option), () =>
         choose(order.withToggled(option)))));

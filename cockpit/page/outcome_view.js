@@ -29,6 +29,13 @@ export function actionText({ action, node }) {
 }
 
 /**
+ * Pacemaker numbers the instances of a clone.
+ * @param {string} id
+ */
+const resourceCell = (id) =>
+  nameCell(id.replace(/:\d+$/, ''), /:\d+$/.test(id) ? 'on one node' : '');
+
+/**
  * @param {Outcome | null} dryRun
  * @param {LeavePlan | null} leaving says more about the guests of a node than the dry run
  */
@@ -41,7 +48,7 @@ export function planView(dryRun, leaving) {
   const rows = [
     ...guests.map(leavingRow),
     ...(dryRun?.planned ?? []).filter(({ resource }) => !told.has(resource)).map((planned) =>
-      h('tr', {}, nameCell(planned.resource), cell(actionText(planned)))),
+      h('tr', {}, resourceCell(planned.resource), cell(actionText(planned)))),
   ];
   const slow = (dryRun?.planned ?? []).filter((one) => one.in_transition);
   return rows.length > 0 && h('div', {}, table(['Resource', 'Plan'], rows), slow.length > 0 &&

@@ -3,6 +3,7 @@ import { summaryOf } from './cluster_state.js';
 import { clusterSummary } from './cluster_summary.js';
 import { h } from './dom.js';
 import { passes } from './filter.js';
+import { jobsCard } from './jobs_card.js';
 import { nodesCard } from './nodes_card.js';
 import { maintenance, protect } from './operations.js';
 import {
@@ -77,6 +78,7 @@ export function overview(cluster, controls) {
     isAlone && notice('warning', 'No cluster manager answers on this node.'),
     clusterSummary(cluster),
     nodesCard(cluster, controls),
+    jobsCard(cluster, controls),
     guestsCard(cluster, controls),
     unprotectedCard(cluster, controls),
   ];

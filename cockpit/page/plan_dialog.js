@@ -4,6 +4,7 @@ import { Order, PLAN_TIMEOUT_MS } from './order.js';
 import { orderForm } from './order_form.js';
 import { planView } from './outcome_view.js';
 import { button, empty, notice, waiting } from './widgets.js';
+import { inPageWords } from './wording.js';
 import { xvm } from './xvm.js';
 
 /** @typedef {{dryRun: Outcome | null, leaving: LeavePlan | null, error: string}} Plan */
@@ -65,8 +66,23 @@ export class PlanDialog {
     if (!this.#order && element.open) element.close();
   }
 
+  #confirm() {
+    const [order, plan] = [this.#order, this.#plan];
+    if (!order || !plan || plan.error !== '') return;
+    this.#choose(null);
+    this.#carryOut(order, plan.dryRun?.planned ?? []);
+  }
+
   view() {
-    const on = { cancel: () => this.#choose(null) };
+    /** @param {Event} event */
+    const keydown = (event) => {
+      const { key, repeat, target } = /** @type {KeyboardEvent} */ (event);
+      if (key !== 'Enter' || (target instanceof HTMLButtonElement && !repeat)) return;
+      // A key that is still held down from opening the dialog confirms nothing.
+      event.preventDefault();
+      if (!repeat) this.#confirm();
+    };
+    const on = { cancel: () => this.#choose(null), keydown };
     return h('dialog', { on, 'aria-labelledby': 'question' },
       this.#order ? this.#content(this.#order, this.#plan) : []);
   }
@@ -77,10 +93,6 @@ export class PlanDialog {
    */
   #content(order, plan) {
     const { verb, about, caution = '' } = order.operation;
-    const confirm = () => {
-      this.#choose(null);
-      this.#carryOut(order, plan?.dryRun?.planned ?? []);
-    };
     const kind = order.isDisruptive ? 'disruptive' : 'primary';
     const meanwhile = order.isComplete ? waiting('Planning…') : empty('Fill this in for a plan.');
     return [
@@ -90,7 +102,7 @@ export class PlanDialog {
       orderForm(order, plan?.error ?? '', (next, isTyping) => this.#choose(next, isTyping)),
       h('div', { class: 'plan' }, plan ? this.#planParts(order, plan) : meanwhile),
       h('footer', {},
-        button(verb, confirm, { kind, isOff: !plan || plan.error !== '' }),
+        button(verb, () => this.#confirm(), { kind, isOff: !plan || plan.error !== '' }),
         button('Cancel', () => this.#choose(null), { kind: 'link' })),
     ];
   }
@@ -105,9 +117,9 @@ export class PlanDialog {
       ? 'No resource moves, but a guest may be rebooted.' : 'No resource starts, stops or moves.';
     const problems = (dryRun?.resources ?? []).filter(({ problem }) => problem);
     return [
-      notice('danger', error),
+      notice('danger', inPageWords(error)),
       ...problems.map(({ resource, problem }) => notice('warning', `${resource}: ${problem}`)),
-      ...(dryRun?.warnings ?? []).map((warning) => notice('warning', warning)),
+      ...(dryRun?.warnings ?? []).map((warning) => notice('warning', inPageWords(warning))),
       planView(dryRun, leaving) || (!error && h('p', {}, nothing)),
     ];
   }

@@ -1,6 +1,7 @@
 import { repaint } from './dom.js';
 
 const LEAST_PAUSE_MS = 5_000;
+const LATE = 'The node that serves this page does not answer.';
 
 /**
  * The last answer to a question that is repeated: one call at a time, and none while hidden.
@@ -23,12 +24,19 @@ export class Poll {
   #endedMs = -Infinity;
   #tookMs = 0;
   #isExpired = true;
+  #isHurried = false;
+  #isDenied = false;
+  #lateMs;
   #changes = 0;
   #timer = 0;
   #reschedule = () => this.#schedule();
 
-  /** @param {() => Promise<import('./xvm.js').Answer<T>>} ask */
-  constructor(ask) {
+  /**
+   * @param {() => Promise<import('./xvm.js').Answer<T>>} ask
+   * @param {number} [lateMs] a call that takes longer makes `data` stale
+   */
+  constructor(ask, lateMs) {
+    this.#lateMs = lateMs;
     this.#ask = ask;
   }
 
@@ -48,6 +56,12 @@ export class Poll {
     this.#schedule();
   }
 
+  /** The same, as soon as the cluster has had its rest. */
+  hurry() {
+    this.#isHurried = true;
+    this.outdate();
+  }
+
   /** The same, but at once. */
   expire() {
     this.#isExpired = true;
@@ -57,7 +71,9 @@ export class Poll {
   #schedule() {
     clearTimeout(this.#timer);
     if (this.isBusy || cockpit.hidden || this.#pauseMs === 0) return;
-    const pauseMs = this.isOutdated ? Math.min(LEAST_PAUSE_MS, this.#pauseMs) : this.#pauseMs;
+    // Access may be turned on at any moment.
+    const soonMs = this.#isHurried ? 0 : Math.min(LEAST_PAUSE_MS, this.#pauseMs);
+    const pauseMs = this.isOutdated || this.#isDenied ? soonMs : this.#pauseMs;
     // A cluster that is slow to answer is left alone at least half of the time.
     const dueMs = this.#endedMs + Math.max(pauseMs, this.#tookMs);
     const waitMs = this.#isExpired ? 0 : dueMs - performance.now();
@@ -67,10 +83,16 @@ export class Poll {
   async #call() {
     const begunMs = performance.now();
     const changes = this.#changes;
-    this.#isExpired = false;
+    this.#isExpired = this.#isHurried = false;
     this.isBusy = true;
     repaint();
-    const { data, error, isUnsupported = false } = await this.#ask();
+    const late = this.#lateMs && this.data !== null && setTimeout(() => {
+      [this.isStale, this.error] = [true, LATE];
+      repaint();
+    }, Math.max(this.#lateMs, 3 * this.#tookMs));
+    const { data, error, isUnsupported = false, isDenied = false } = await this.#ask();
+    if (late) clearTimeout(late);
+    this.#isDenied = isDenied;
     this.#endedMs = performance.now();
     this.#tookMs = this.#endedMs - begunMs;
     this.isBusy = false;

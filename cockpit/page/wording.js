@@ -5,6 +5,33 @@ const clock = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium', timeStyl
 /** @param {number} ms since 1970 */
 export const timeText = (ms) => (Number.isFinite(ms) ? clock.format(ms) : '?');
 
+const timeOfDay = new Intl.DateTimeFormat(undefined, { timeStyle: 'medium' });
+
+/** @param {number} ms since 1970 */
+export const clockText = (ms) => timeOfDay.format(ms);
+
+export const optionTexts = new Map([
+  ['--allow-reboot', 'Accept that guests are rebooted'],
+  ['--allow-stop', 'Accept that guests are stopped'],
+  ['--allow-unlocked-disks', 'Accept that only the cluster keeps a second writer from its disks'],
+  ['--stay', 'Leave those guests where they are'],
+]);
+
+/**
+ * A sentence of xvm for somebody who has a checkbox, and no command line.
+ * @param {string} text
+ */
+export const inPageWords = (text) => text
+  .replace(/\b(add|pass)(?= --allow-)/g, 'tick')
+  .replace(/--allow-[a-z-]+/g, (flag) =>
+    (optionTexts.has(flag) ? `“${optionTexts.get(flag)}”` : flag));
+
+/**
+ * The page has added that option, and nobody has typed it.
+ * @param {string} text
+ */
+export const eventText = (text) => text.replaceAll(' --json', '');
+
 /** @param {number} ms */
 export function durationText(ms) {
   if (ms < 1000) return ms === 0 ? '0 s' : `${ms} ms`;

@@ -5,7 +5,8 @@
  * @typedef {object} Answer
  * @property {T | null} data
  * @property {string} error
- * @property {boolean} [needsAttention]
+ * @property {boolean} [isDenied] for lack of administrative access
+ * @property {boolean} [isLost] xvm may have begun, but its end is not known
  * @property {boolean} [isUnsupported] this xvm does not know the command line
  */
 
@@ -14,7 +15,8 @@ const NEEDS_ATTENTION = 3;
 export const QUESTION_TIMEOUT_MS = 60_000;
 
 const problems = new Map([
-  ['access-denied', 'This page needs administrative access. Turn it on at the top of the window.'],
+  ['access-denied', 'This page needs administrative access. Turn it on at the top of the ' +
+    'window. If you cannot, log in as a user who may use sudo.'],
   ['not-found', 'The command xvm is not installed on this host.'],
   ['timeout', 'xvm did not answer in time.'],
 ]);
@@ -64,8 +66,9 @@ async function run(words, names, timeoutMs) {
     output,
     complaints: (needsAttention && failure?.message.match(/^xvm: .*/gm)) || [],
     error: failure && !needsAttention ? lineOf(failure) : '',
-    needsAttention,
     isUnsupported: failure?.exit_status === WRONG_USAGE,
+    isDenied: failure?.problem === 'access-denied',
+    isLost: Boolean(failure?.problem ? !problems.has(failure.problem) : failure?.exit_signal),
   };
 }
 
@@ -77,10 +80,10 @@ export async function xvmText(words, names, timeoutMs) {
 
 /** @type {(words: string[], names?: string[], timeoutMs?: number) => Promise<Answer<any>>} */
 export async function xvm(words, names = [], timeoutMs) {
-  const { output, error, isUnsupported } = await run([...words, '--json'], names, timeoutMs);
+  const { output, error, complaints: _, ...end } = await run([...words, '--json'], names, timeoutMs);
   const data = parse(output);
   if (data !== null) return { data, error: data.error ? `xvm: ${data.error}` : error };
-  return { data, error: error || `xvm ${words[0]} printed no valid JSON.`, isUnsupported };
+  return { data, error: error || `xvm ${words[0]} printed no valid JSON.`, ...end };
 }
 
 /**

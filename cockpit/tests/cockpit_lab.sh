@@ -4,16 +4,15 @@
 # shellcheck source=ci/cluster/guests.sh
 . ci/cluster/guests.sh
 
-# cockpit_up LAB GUESTS: sets VERSION, and what cockpit_browser.py needs to log in.
+# cockpit_up LAB GUESTS: sets VERSION, COCKPIT_PACKAGE, and what cockpit_browser.py needs to log in.
 cockpit_up() {
   cluster_up "$1" --guests "$2"
   VERSION=$(on n1 dpkg-query --show --showformat "\${Version}" sunwscxvm)
-  local package
-  package=$(cockpit/package/pack.sh deb "$VERSION" "$XVM_LAB/cockpit")
+  COCKPIT_PACKAGE=$(cockpit/package/pack.sh deb "$VERSION" "$XVM_LAB/cockpit")
   # On the node only: here they would open a port.
   ci/node fetch n1 cockpit-bridge cockpit-machines cockpit-system cockpit-ws sudo
   on n1 env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install \
-    cockpit-machines cockpit-ws sudo "$package" >"$BASE/apt" 2>&1 || { cat "$BASE/apt" && exit 1; }
+    cockpit-machines cockpit-ws sudo "$COCKPIT_PACKAGE" >"$BASE/apt" 2>&1 || { cat "$BASE/apt" && exit 1; }
   COCKPIT_URL=https://$(ci/node addr n1):9090
   COCKPIT_PASSWORD=$(openssl rand -hex 12)
   export COCKPIT_URL COCKPIT_PASSWORD

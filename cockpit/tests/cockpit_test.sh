@@ -29,12 +29,13 @@ rpm_has_the_page() {
 leaves_nothing() {
   on n1 dpkg --purge cockpit-ha-xvm
   on n1 test ! -e /usr/share/cockpit/ha-xvm
+  on n1 dpkg --install "$COCKPIT_PACKAGE"
 }
 
 check 'the .rpm has the same page' rpm_has_the_page
+check 'the package is removed without a trace' leaves_nothing
 check 'a guest whose name is HTML is protected' protect_markup
 browse real_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
 browse made_up_cluster.py "$pictures" || FAILURES=$((FAILURES + 1))
 browse failover.py "$pictures" || FAILURES=$((FAILURES + 1))
-check 'the package is removed without a trace' leaves_nothing
 exit $((FAILURES > 0))

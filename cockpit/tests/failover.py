@@ -65,14 +65,23 @@ def the_outcome_is_the_predicted_one(browser: Browser) -> None:
 def no_guest_makes_way_without_consent(browser: Browser) -> None:
     browser.press("Change priority")
     browser.replace("dialog input", "99")
-    browser.shows("dialog [role=alert]", "--allow-stop")
+    browser.shows("dialog [role=alert]", "“Accept that guests are stopped”")
     same(browser.texts("dialog [aria-disabled]"), ["Change"])
-    browser.confirm("Accept that guests are stopped (--allow-stop)")
+    browser.confirm("Accept that guests are stopped ")
     browser.shows("dialog tr", f"{resource_of(MARKUP)} stop")
     same(guests_on("n1"), [MARKUP, "web"])
     finish(browser, "Change", "mail start on n1")
     browser.shows("#guest", "running")
     same(guests_on("n1"), ["mail", "web"])
+
+
+def the_loss_of_its_own_node_leaves_no_good_news(browser: Browser) -> None:
+    browser.press("Overview")
+    browser.shows("#quorum", "Quorate")
+    lab("kill", "n1")
+    browser.shows("[role=alert]", "(Shown: the state of ")
+    same(browser.texts("#summary strong"), ["Unknown"] * 3)
+    browser.picture("failover-own-node")
 
 
 if __name__ == "__main__":
@@ -83,4 +92,5 @@ if __name__ == "__main__":
             a_dead_node_flags_only_its_own_guests,
             the_outcome_is_the_predicted_one,
             no_guest_makes_way_without_consent,
+            the_loss_of_its_own_node_leaves_no_good_news,
         ]))

@@ -85,7 +85,7 @@ def an_unchanged_answer_changes_no_element(browser: Browser) -> None:
 
 def an_older_xvm_is_no_error(browser: Browser) -> None:
     same(browser.texts("#quorum strong, #fencing strong"), ["Unknown"] * 2)
-    same(browser.texts("#nodes header"), ["Nodes"])
+    same(browser.texts("#nodes header"), ["Nodes Rebalance"])
     answer("explain", f"{MARKUP}\n  to do now: {MARKUP}\n\n{MARKUP}")
     answer("history", made_up.history() | {"events": []})
     browser.press(RESOURCES[-1])
@@ -214,7 +214,7 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
         {"resource": guest["resource"], "action": "migrate", "node": "n2"}
         for guest in plan["guests"]]))
     held = hold("drain")
-    browser.confirm("Accept that guests are rebooted (--allow-reboot)")
+    browser.confirm("Accept that guests are rebooted ")
     browser.confirm("Drain")
     browser.shows("#activity", "0 of 125 guests")
     guests = made_up.situations(real)
@@ -270,13 +270,37 @@ def the_history_shows_short_outages(browser: Browser) -> None:
     until("30 days", lambda: calls("history")[-1] == ["history", "--since", "30d", "--json"])
 
 
+def fits(browser: Browser) -> None:
+    same(browser.ask("[...document.querySelectorAll('body, main, .table')]"
+                     ".filter((e) => e.scrollWidth > e.clientWidth).length"), 0)
+
+
+def a_migration_of_somebody_else_is_cancelled_with_enter(browser: Browser) -> None:
+    guests = made_up.situations(real)
+    guests[0]["copy"] = "37% copied"
+    answer("jobs", {"jobs": [{"id": 1, "resource": "vm0", "goal": "migrate", "state": "moving",
+                              "from": "n1", "to": "n2", "user": "bob", "time_ms": 0, "reason": MARKUP}]})
+    answer("status", guests)
+    for name in "migrate-plan", "migrate":
+        answer(name, outcome())
+    browser.driver.refresh()
+    browser.enter_page()
+    browser.shows("#jobs tr", f"vm0 migrate from n1 to n2 moving bob, {MARKUP} Cancel migration")
+    same(browser.texts("[aria-label='Migrate vm0']"), [])
+    browser.press("Cancel migration vm0")
+    browser.shows("dialog .plan", "No resource")
+    browser.driver.switch_to.active_element.send_keys(Keys.ENTER)
+    until("--cancel", lambda: calls("migrate")[-1] == ["migrate", "--cancel", "--json", "vm0"])
+    browser.press("Dismiss")
+
+
 def it_fits_a_phone(browser: Browser) -> None:
     browser.filter("")
-    browser.resize(400, 800)
+    browser.resize(390, 800)
+    fits(browser)
     browser.press("Overview")
     browser.shows(ROWS, "vm1 running")
-    same(browser.ask("[document.body, document.querySelector('main')]"
-                     ".map((e) => e.scrollWidth - e.clientWidth)"), [0, 0])
+    fits(browser)
     browser.picture("phone")
 
 
@@ -303,6 +327,7 @@ if __name__ == "__main__":
                 nothing_is_polled_while_hidden,
                 names_are_single_arguments_and_a_failure_is_told,
                 a_drain_needs_consent_and_shows_its_progress,
+                a_migration_of_somebody_else_is_cancelled_with_enter,
                 the_check_puts_the_worst_first,
                 the_history_shows_short_outages,
                 it_fits_a_phone,

@@ -4,9 +4,11 @@ import { test } from 'node:test';
 import { guestsOf, nodesOf, summaryOf } from '../page/cluster_state.js';
 import { consoleLink } from '../page/console_link.js';
 import { explanationOf } from '../page/explanation.js';
+import { LastKnown } from '../page/last_known.js';
 import * as operations from '../page/operations.js';
 import { Order } from '../page/order.js';
 import { fencingVerdict, quorumVerdict, survivalVerdict } from '../page/verdicts.js';
+import { inPageWords } from '../page/wording.js';
 import { ask } from '../page/xvm.js';
 
 const node = (name, activity, more) =>
@@ -117,11 +119,35 @@ test('the removal of a constraint names all of its rules', () => {
   assert.equal(operations.removeRule('web', 'set', rules).about, 'Removes: a; c.');
 });
 
-test('a typed name is no option, and what protect complains of is kept', async () => {
-  const calls = xvmAnswers('protected', 3, 'noise\nxvm: not claimed yet');
+test('a typed name is no option, and the summary of protect is kept', async () => {
+  const calls = xvmAnswers('{"summary": "protected", "needs_attention": true}', 3);
   const { data } = await new Order(operations.protect(), { guest: '--all' }).carryOut();
-  assert.deepEqual(calls, [['xvm', 'protect', '--', '--all']]);
-  assert.deepEqual([data.text, data.needs_attention], ['xvm: not claimed yet\nprotected', true]);
+  assert.deepEqual(calls, [['xvm', 'protect', '--json', '--', '--all']]);
+  assert.deepEqual([data.text, data.needs_attention], ['protected', true]);
+});
+
+test('an operation whose channel is closed has not failed', async () => {
+  for (const [failure, isLost] of [[{ problem: 'disconnected' }, true], [{ exit_signal: 15 }, true],
+    [{ problem: 'access-denied' }, false], [{ exit_status: 1 }, false]]) {
+    globalThis.cockpit = { spawn: () => ({ stream: () => Promise.reject({ message: '', ...failure }) }) };
+    assert.equal((await new Order(operations.stop('web')).carryOut()).isLost, isLost);
+  }
+});
+
+test('a late member keeps its guests for a minute, a lost one not at all', () => {
+  const late = (more) => situation({}, { state: 'unknown', problems: ['late'],
+    nodes: [node('n1', 'unknown', { online: true, ...more }), node('n2', 'inactive')] });
+  const known = new LastKnown();
+  const shown = (one, ms) => guestsOf([one], (guest) => known.of(guest, ms))[0];
+  shown(situation(), 0);
+  assert.equal(shown(late(), 5_000).state, 'running');
+  assert.match(shown(late(), 5_000).tags[0], /^last seen /);
+  assert.equal(shown(late({ unclean: true }), 5_000).state, 'unknown');
+  assert.equal(shown(late(), 61_000).state, 'unknown');
+});
+
+test('a refusal names the checkbox', () => {
+  assert.equal(inPageWords('add --allow-reboot'), 'tick “Accept that guests are rebooted”');
 });
 
 test('protect offers the consent that it asks for', async () => {
@@ -130,7 +156,7 @@ test('protect offers the consent that it asks for', async () => {
   const offered = order.offeredOptions((await order.dryRun()).error);
   assert.deepEqual(offered, ['--allow-unlocked-disks']);
   await order.withToggled(offered[0]).carryOut();
-  assert.deepEqual(calls[1], ['xvm', 'protect', '--allow-unlocked-disks', 'db']);
+  assert.deepEqual(calls[1], ['xvm', 'protect', '--allow-unlocked-disks', '--json', 'db']);
 });
 
 test('a refusal is no list of settings', async () => {

@@ -74,8 +74,11 @@ def carry_out(browser: Browser, verb: str, subject: str, plan: str) -> None:
 
 
 def limited_access_is_explained(browser: Browser) -> None:
+    browser.press("Failover check")
     browser.shows("[role=alert]", "needs administrative access")
     browser.become_administrator()
+    browser.shows("#verdict", "enabled guests")
+    browser.press("Overview")
 
 
 def nodes_and_guests_are_shown(browser: Browser) -> None:
@@ -90,8 +93,20 @@ def the_cluster_is_judged_on_top(browser: Browser) -> None:
     browser.shows("#survival.success", "2 of 2 enabled guests would recover")
     browser.shows("#nodes header", "Capacity is off")
     carry_out(browser, "Switch on", "capacity", "No resource starts, stops or moves")
-    until("capacity", lambda: browser.texts("#nodes header") == ["Nodes"])
+    until("capacity", lambda: browser.texts("#nodes header") == ["Nodes Rebalance"])
     assert "xvm-memory" in on_node("cibadmin", "--query", "--scope", "nodes")
+
+
+def a_change_in_a_shell_is_followed(browser: Browser) -> None:
+    for value, shown in ("false", "Disabled"), ("true", "Enabled"):
+        on_node("crm_attribute", "--name", "stonith-enabled", "--update", value)
+        browser.shows("#fencing", shown)
+    browser.shows("#fencing", "As of ")
+
+
+def the_nodes_are_rebalanced(browser: Browser) -> None:
+    carry_out(browser, "Rebalance", "the nodes", "")
+    same(json.loads(on_node("xvm", "rebalance", "--json"))["changed"], False)
 
 
 def the_theme_follows_cockpit(browser: Browser) -> None:
@@ -131,6 +146,9 @@ def a_node_is_drained_and_undrained(browser: Browser) -> None:
     same(guests_on(other), [MARKUP, "web"])
     browser.shows("#activity", "safe to reboot")
     browser.shows("#nodes li", f"{node} standby 0 guests")
+    browser.driver.refresh()
+    browser.enter_page()
+    browser.shows("#nodes li", "safe to reboot Drained")
     browser.picture("drained")
 
     browser.press(f"Drain {other}")
@@ -162,7 +180,7 @@ def the_check_is_shown_and_rehearsed(browser: Browser) -> None:
 def the_history_has_what_was_done(browser: Browser) -> None:
     browser.press("History")
     browser.shows("#events tr", "migrated")
-    browser.shows("#events tr", "xvm stop --json web")
+    browser.shows("#events tr", "xvm stop web")
     browser.shows("#availability tr", "%")
     for bar in ".node-0", ".node-1", ".off":
         assert browser.texts(f".lane {bar}"), bar
@@ -284,6 +302,8 @@ if __name__ == "__main__":
             limited_access_is_explained,
             nodes_and_guests_are_shown,
             the_cluster_is_judged_on_top,
+            a_change_in_a_shell_is_followed,
+            the_nodes_are_rebalanced,
             the_theme_follows_cockpit,
             a_plan_that_is_cancelled_changes_nothing,
             a_guest_stops_and_starts,

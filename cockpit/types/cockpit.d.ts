@@ -3,6 +3,7 @@
 interface CockpitFailure {
   problem: string | null; // null: the program ran, and did not exit with 0
   exit_status?: number | null;
+  exit_signal?: number | null;
   message: string;
 }
 

@@ -162,3 +162,30 @@ interface ClusterHistory {
   periods: Period[];
   availability: Availability[];
 }
+
+interface ListedNode {
+  name: string;
+  state: string;
+  drained_ms: number;
+  drained_by: string;
+  reason: string;
+  problems: { problem: string; text: string }[];
+  safe_to_reboot: boolean;
+  obstacles: string[];
+}
+
+interface NodeList {
+  nodes: ListedNode[];
+}
+
+interface ListedJob {
+  id: number;
+  resource: string; // empty: a drain
+  goal: string;
+  state: string;
+  from: string;
+  to: string;
+  user: string;
+  time_ms: number;
+  reason: string;
+}
