@@ -64,7 +64,6 @@ async function run(words, names, timeoutMs) {
   const needsAttention = failure?.exit_status === NEEDS_ATTENTION;
   return {
     output,
-    complaints: (needsAttention && failure?.message.match(/^xvm: .*/gm)) || [],
     error: failure && !needsAttention ? lineOf(failure) : '',
     isUnsupported: failure?.exit_status === WRONG_USAGE,
     isDenied: failure?.problem === 'access-denied',
@@ -74,13 +73,13 @@ async function run(words, names, timeoutMs) {
 
 /** @type {(words: string[], names: string[], timeoutMs?: number) => Promise<Answer<string>>} */
 export async function xvmText(words, names, timeoutMs) {
-  const { output, complaints, ...end } = await run(words, names, timeoutMs);
-  return { ...end, data: end.error && !output ? null : [...complaints, output].join('\n') };
+  const { output, ...end } = await run(words, names, timeoutMs);
+  return { ...end, data: end.error && !output ? null : output };
 }
 
 /** @type {(words: string[], names?: string[], timeoutMs?: number) => Promise<Answer<any>>} */
 export async function xvm(words, names = [], timeoutMs) {
-  const { output, error, complaints: _, ...end } = await run([...words, '--json'], names, timeoutMs);
+  const { output, error, ...end } = await run([...words, '--json'], names, timeoutMs);
   const data = parse(output);
   if (data !== null) return { data, error: data.error ? `xvm: ${data.error}` : error };
   return { data, error: error || `xvm ${words[0]} printed no valid JSON.`, ...end };

@@ -279,7 +279,8 @@ def a_migration_of_somebody_else_is_cancelled_with_enter(browser: Browser) -> No
     guests = made_up.situations(real)
     guests[0]["copy"] = "37% copied"
     answer("jobs", {"jobs": [{"id": 1, "resource": "vm0", "goal": "migrate", "state": "moving",
-                              "from": "n1", "to": "n2", "user": "bob", "time_ms": 0, "reason": MARKUP}]})
+                              "from": "n1", "to": "n2", "user": "bob", "time_ms": 0,
+                              "reason": MARKUP}]})
     answer("status", guests)
     for name in "migrate-plan", "migrate":
         answer(name, outcome())

@@ -71,6 +71,7 @@ X
 reboots_of() { on "$1" journalctl --quiet --grep 'System is rebooting' | wc -l; }
 no_guest_has_rebooted() { for guest in db app web; do within 30 has_same_boot "$guest"; done; }
 # The alerts go by these series: agent/package/problem_alerts_test.cpp.
+# shellcheck disable=SC2120 # called by within
 has_problems() { # PATTERN...
   on n3 xvm status --metrics --timeout 20 | sed -n 's/^xvm_problem//p' | tee "$BASE/problems"
   (($# > 0)) || [[ ! -s $BASE/problems ]] || return
