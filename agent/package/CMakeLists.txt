@@ -95,6 +95,8 @@ include(packages.cmake)
 # The four functions in every shell that is here, over a control_xvm that records its arguments.
 add_test(NAME package.functions COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/functions_test.sh)
 
+add_test(NAME package.stop_timeout COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ocf/stop_timeout_test.sh)
+
 add_test(NAME package.drbd_hook COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/drbd_hook_test.sh)
 
 # The examples ask for metrics that there are, and Prometheus takes them.
