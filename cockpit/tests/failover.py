@@ -67,7 +67,7 @@ def no_guest_makes_way_without_consent(browser: Browser) -> None:
     browser.replace("dialog input", "99")
     browser.shows("dialog [role=alert]", "“Accept that guests are stopped”")
     same(browser.texts("dialog [aria-disabled]"), ["Change"])
-    browser.confirm("Accept that guests are stopped ")
+    browser.confirm("Accept that guests are stopped")
     browser.shows("dialog tr", f"{resource_of(MARKUP)} stop")
     same(guests_on("n1"), [MARKUP, "web"])
     finish(browser, "Change", "mail start on n1")

@@ -214,7 +214,7 @@ def a_drain_needs_consent_and_shows_its_progress(browser: Browser) -> None:
         {"resource": guest["resource"], "action": "migrate", "node": "n2"}
         for guest in plan["guests"]]))
     held = hold("drain")
-    browser.confirm("Accept that guests are rebooted ")
+    browser.confirm("Accept that guests are rebooted")
     browser.confirm("Drain")
     browser.shows("#activity", "0 of 125 guests")
     guests = made_up.situations(real)

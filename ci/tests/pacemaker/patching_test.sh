@@ -81,7 +81,8 @@ play_needs_consent_for_a_reboot() {
   fails run_play >"$BASE/played"
   grep -o 'the drain would reboot legacy' "$BASE/played"
   # Each migration of replica takes minutes.
-  says 0 . stop legacy replica
+  says 0 . stop replica
+  says 0 . stop legacy --force
 }
 play_stops_beside_another_drain() {
   says 0 'safe to reboot' drain N2 --reason 'new disks'
@@ -98,7 +99,7 @@ play_stops_at_a_broken_mount() {
 Before=pacemaker.service
 [Service]
 Type=oneshot
-ExecStart=sh -c 'rmdir /srv/cluster/images && touch /srv/cluster/images'
+ExecStart=sh -c 'mkdir -p /srv/cluster/images && rmdir /srv/cluster/images && touch /srv/cluster/images'
 [Install]
 WantedBy=multi-user.target pacemaker.service
 X
