@@ -41,7 +41,13 @@ void clear_failures(const CibSnapshot& s, const CrmStatus& now, const std::strin
 
 void report_running(ClusterOperation& operation, const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
-  if (seen != nullptr && !seen->nodes.empty() && !seen->failed) return operation.report(resource);
+  if (seen != nullptr && !seen->nodes.empty() && !seen->failed) {
+    // To Pacemaker a paused guest is running. Only its node's attribute says more.
+    const std::string flag =
+        fmt::format("status/node_state/transient_attributes//nvpair[@name='xvm-{}']", resource);
+    const bool is_flagged = !operation.snapshot().cib().select_node(flag.c_str()).node().empty();
+    return is_flagged ? operation.report_trouble(resource, "") : operation.report(resource);
+  }
   if (operation.status_of(resource).is_disabled && !operation.status_of(resource).is_restarting)
     return operation.report(resource, "its resource is disabled; see xvm history");
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);

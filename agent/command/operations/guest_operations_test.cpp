@@ -20,6 +20,16 @@ TEST_F(GuestOperation, StartsAllGuestsWhereTheyWereStopped) {
   EXPECT_THAT(cluster.configuration(), Not(HasSubstr("cli-prefer")));
 }
 
+TEST_F(GuestOperation, CallsNoPausedGuestStarted) {
+  order.diagnose = [](const std::string&) { return "it is paused on n1"; };
+  EXPECT_FALSE(start_guests({"web-rs"}, order).needs_attention);
+  cluster.run(
+      R"(./cibadmin --modify --scope status -X '<node_state id="1"><transient_attributes id="1">)"
+      R"(<instance_attributes id="s"><nvpair id="p" name="xvm-web-rs" value="paused"/>)"
+      R"(</instance_attributes></transient_attributes></node_state>')");
+  EXPECT_THAT(to_text(start_guests({"web-rs"}, order)), HasSubstr("it is paused"));
+}
+
 TEST_F(GuestOperation, LeavesOffWhatWasOffBeforeAllWereStopped) {
   order.does_not_wait = true;
   EXPECT_TRUE(stop_guests({"web-rs"}, order).has_changed);

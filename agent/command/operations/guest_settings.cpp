@@ -282,6 +282,15 @@ Outcome change_settings(const std::string& resource, const std::vector<std::stri
       std::ranges::count(edits->attributes, "priority", &Attribute::name) > 0;
   const auto editor = [&](const CibSnapshot& s) {
     placement::Edits all = *edits;
+    // Another spelling of the same time is no change.
+    for (Attribute& a : all.attributes) {
+      if (a.section != Section::timeout && a.name != "failure-timeout") continue;
+      const std::string present = configured_value(s.cib().child("configuration"), a);
+      const auto seconds = pacemaker::seconds_of(a.value);
+      if (!a.value.empty() && !present.empty() && seconds &&
+          seconds == pacemaker::seconds_of(present))
+        a.value = present;
+    }
     if (!sets_priority) return all;
     align_rules_with_priorities(s, all);
     return with_effects_of_priority(s, order.crm, std::move(all));

@@ -11,6 +11,7 @@ using GuestSettings = OperatedCluster;
 
 TEST_F(GuestSettings, AreChangedTogetherAndReadBack) {
   EXPECT_TRUE(change_settings("web-rs", {"priority=7", "stop_timeout=15min"}, order).has_changed);
+  EXPECT_FALSE(change_settings("web-rs", {"stop-timeout=900"}, order).has_changed);
   EXPECT_FALSE(change_settings("web-rs", {"priority=7"}, order).has_changed);
   const auto all = read_settings(order.crm, "web-rs");
   ASSERT_TRUE(all);

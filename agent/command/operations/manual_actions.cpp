@@ -240,8 +240,7 @@ HandEnd shut_down_here(const Options& o, std::int64_t timeout_ms, const HostProg
         "{}: {}; nothing was done", o.resource,
         is_silent ? "cannot tell whether Pacemaker manages it (crm_mon fails): try again, or stop "
                     "Pacemaker first"
-                  : "Pacemaker manages it and would start it again: set its target-role to "
-                    "Stopped instead"));
+                  : "Pacemaker manages it and would start it again: use xvm stop instead"));
   }
   if (is_dry_run) return dry_run_of(o, "be shut down, if it runs on this node");
   return run_method(o, Method::stop, timeout_ms);
