@@ -29,6 +29,7 @@ xvm_room(agent_crm
     resource_history.cpp
     restart_mark.cpp
     rule_members.cpp
+    next_transition.cpp
     rules.cpp
     schedule.cpp
     schedule_cache.cpp

@@ -15,6 +15,7 @@
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/pacemaker/migration_targets.hpp"
 #include "agent/pacemaker/move_constraint.hpp"
+#include "agent/pacemaker/next_transition.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
 #include "agent/pacemaker/probe_history.hpp"
 #include "agent/pacemaker/refusal_mark.hpp"
@@ -269,7 +270,8 @@ const Schedule* CibSnapshot::known_forecast(const jobs::Configuration& next) con
 Schedule CibSnapshot::ask_scheduler(const jobs::Configuration& next) const {
   pugi::xml_document copy;
   write(copy.append_copy(cib()), next);
-  Schedule answer = crm_.schedule(pacemaker::to_raw_xml(copy));
+  Schedule answer = with_next_transition(crm_, copy.first_child().child("configuration"),
+                                         crm_.schedule(pacemaker::to_raw_xml(copy)));
   if (answer.trouble.empty()) on_answer();
   return answer;
 }

@@ -24,6 +24,23 @@ TEST_F(RuleOperation, ThatIsAWishGuidesAFailoverAndKeepsNoGuestDown) {
   EXPECT_EQ(cluster.node_of("web-rs"), "n2");
 }
 
+TEST_F(RuleOperation, ThatAMigrationBreaksRebootsNoPartnerUnasked) {
+  cluster.add_guest("db", "n2");
+  cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
+              R"(<rsc_colocation id="ip-with" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)"
+              R"(<rsc_colocation id="apart" rsc="web-rs" with-rsc="db" score="-20"/>)");
+  cluster.run("./crm_resource -r db --meta -p allow-migrate -v false");
+  order.is_dry_run = true;
+  const auto refusal = [this] {
+    ClusterOperation operation(order);
+    operation.apply({.command = jobs::Command::migrate}, {"web-rs"}, "n2");
+    return operation.outcome.error;
+  };
+  EXPECT_EQ(refusal(), "");
+  cluster.run("./crm_resource -r ip --meta -p resource-stickiness -v 100");
+  EXPECT_THAT(refusal(), HasSubstr("reboot db"));
+}
+
 TEST_F(RuleOperation, NeedsConsentForARebootAndRefusesAContradiction) {
   cluster.run("./crm_resource -r web-rs --meta -p allow-migrate -v false");
   const RuleOrder only{RuleKind::only, {"web-rs", "n2"}, true};
