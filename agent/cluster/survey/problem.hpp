@@ -61,11 +61,11 @@ constexpr ProblemSeverity severity_of(ProblemType type) {
 // For so long a problem lasts before a hook hears of it. The alerts wait about as long.
 constexpr std::int64_t notice_after_s(ProblemSeverity severity) {
   if (severity == ProblemSeverity::critical) return 60;
-  return severity == ProblemSeverity::warning ? 15 * 60 : 4 * 3'600;
+  return severity == ProblemSeverity::warning ? 900 : 14'400;
 }
 
 // A drain is no problem until then.
-inline constexpr std::int64_t longest_drain_s = 24 * 3'600;
+inline constexpr std::int64_t longest_drain_s = 86'400;
 
 struct ClusterProblem {
   ProblemType type = ProblemType::down;

@@ -54,7 +54,7 @@ std::string JobLease::write(const std::string& target) const {
 }
 
 std::string JobLease::begin(const std::string& target) const {
-  const std::string failure = write(target);
+  std::string failure = write(target);
   LocalFolder moved = folder_;
   if (failure.empty() || !folder_.is_there() || !moved.move_to_memory()) return failure;
   return JobLease(moved).write(target);
