@@ -24,7 +24,7 @@ class Rebalancing {
     placement::Moves moves;
     for (int plans = 0;; ++plans) {
       if (plans < most_plans) moves = plan_balance(facts_);
-      const std::map<Resource, Node> proposed = by_position(moves);
+      std::map<Resource, Node> proposed = by_position(moves);
       if (proposed.empty() || !rule_out_harmful(proposed)) return proposed;
       std::erase_if(moves, [this](const auto& move) {
         return !facts_.targets[move.first].contains(move.second);

@@ -24,7 +24,7 @@ class Balance : public testing::Test {
   }
   // The reports stay as they were.
   Moves rebalance() {
-    const Moves moves = plan_balance(facts);
+    Moves moves = plan_balance(facts);
     for (const auto& [guest, node] : moves) facts.places[guest] = {node};
     return moves;
   }
