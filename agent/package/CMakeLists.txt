@@ -107,7 +107,8 @@ set_tests_properties(package.monitoring PROPERTIES SKIP_RETURN_CODE 3)
 xvm_test(agent_package_test SOURCES manual_test.cpp records_test.cpp LINKS xvm_agent_control)
 target_compile_definitions(agent_package_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
-xvm_test(agent_problem_alerts_test SOURCES problem_alerts_test.cpp LINKS xvm_agent_service xvm_agent_status)
+xvm_test(agent_problem_alerts_test SOURCES problem_alerts_test.cpp
+  LINKS xvm_agent_service xvm_agent_status)
 target_compile_definitions(agent_problem_alerts_test PRIVATE XVM_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 xvm_fuzzed(xvm_records)

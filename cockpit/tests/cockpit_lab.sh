@@ -12,7 +12,8 @@ cockpit_up() {
   # On the node only: here they would open a port.
   ci/node fetch n1 cockpit-bridge cockpit-machines cockpit-system cockpit-ws sudo
   on n1 env DEBIAN_FRONTEND=noninteractive apt-get -qq -y --no-install-recommends install \
-    cockpit-machines cockpit-ws sudo "$COCKPIT_PACKAGE" >"$BASE/apt" 2>&1 || { cat "$BASE/apt" && exit 1; }
+    cockpit-machines cockpit-ws sudo "$COCKPIT_PACKAGE" >"$BASE/apt" 2>&1 ||
+    { cat "$BASE/apt" && exit 1; }
   COCKPIT_URL=https://$(ci/node addr n1):9090
   COCKPIT_PASSWORD=$(openssl rand -hex 12)
   export COCKPIT_URL COCKPIT_PASSWORD

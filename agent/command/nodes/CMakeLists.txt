@@ -2,6 +2,7 @@
 xvm_room(agent_nodes
   SOURCES
     node_list.cpp
+    node_metrics.cpp
     node_survey.cpp
     reboot_safety.cpp
   LINKS xvm_agent_check)

@@ -4,6 +4,7 @@
 #include "agent/cluster/ocf/other_agents.hpp"
 #include "agent/cluster/placement/free_room.hpp"
 #include "agent/command/operations/plan_text.hpp"
+#include "agent/pacemaker/guest_flag.hpp"
 #include "agent/pacemaker/marked_attribute.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
 #include "agent/pacemaker/release_mark.hpp"
@@ -42,11 +43,8 @@ void clear_failures(const CibSnapshot& s, const CrmStatus& now, const std::strin
 void report_running(ClusterOperation& operation, const std::string& resource) {
   const CrmResource* seen = operation.cluster().resource(resource);
   if (seen != nullptr && !seen->nodes.empty() && !seen->failed) {
-    // To Pacemaker a paused guest is running. Only its node's attribute says more.
-    const std::string flag =
-        fmt::format("status/node_state/transient_attributes//nvpair[@name='xvm-{}']", resource);
-    const bool is_flagged = !operation.snapshot().cib().select_node(flag.c_str()).node().empty();
-    return is_flagged ? operation.report_trouble(resource, "") : operation.report(resource);
+    return is_flagged(operation.snapshot().cib(), resource) ? operation.report_trouble(resource, "")
+                                                            : operation.report(resource);
   }
   if (operation.status_of(resource).is_disabled && !operation.status_of(resource).is_restarting)
     return operation.report(resource, "its resource is disabled; see xvm history");

@@ -3,6 +3,7 @@
 #include "agent/cluster/survey/situation.hpp"
 
 #include "agent/cluster/survey/cluster_sight.hpp"
+#include "agent/command/status/metric.hpp"
 #include "agent/command/status/situation_text.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/files/wall_time.hpp"
@@ -23,48 +24,9 @@
 namespace xvm::agent {
 namespace {
 
-struct Label {
-  std::string_view name;
-  std::string_view value;
-};
-using Labels = std::initializer_list<Label>;
-
-std::string escaped(std::string_view value) {
-  std::string out;
-  // One letter that is no UTF-8 would make the collector refuse the whole file.
-  for (const char c : text::one_line(value)) {
-    if (c == '\\' || c == '"') out += '\\';
-    out += c;
-  }
-  return out;
-}
-
-// One metric with its samples, which the format wants in one piece.
-class Metric {
- public:
-  Metric(std::string_view name, std::string_view type, std::string_view help)
-      : name_(name), text_(fmt::format("# HELP {0} {2}\n# TYPE {0} {1}\n", name, type, help)) {}
-
-  template <class Value>
-  void add(const Labels& labels, Value value, std::string_view suffix = "") {
-    std::string inside;
-    for (const Label& l : labels) {
-      inside += fmt::format("{}{}=\"{}\"", inside.empty() ? "" : ",", l.name, escaped(l.value));
-    }
-    if (!inside.empty()) inside = fmt::format("{{{}}}", inside);
-    text_ += fmt::format("{}{}{} {}\n", name_, suffix, inside, value);
-    is_empty_ = false;
-  }
-  const std::string& text() const {
-    static const std::string nothing;
-    return is_empty_ ? nothing : text_;
-  }
-
- private:
-  std::string_view name_;
-  std::string text_;
-  bool is_empty_ = true;
-};
+using prometheus::Label;
+using prometheus::Labels;
+using prometheus::Metric;
 
 double seconds(std::uint64_t ms) { return static_cast<double>(ms) / 1000; }
 
@@ -283,31 +245,6 @@ std::string to_metrics(const Problems& problems) {
                1);
   }
   return metric.text();
-}
-
-std::string to_metrics(const NodeList& list) {
-  constexpr std::uint64_t mib = std::uint64_t{1024} * 1024;
-  Metric quorate("xvm_cluster_quorate", "gauge", "1 while this node's partition has quorum.");
-  Metric state("xvm_node_state", "gauge", "1 for the node's state, as xvm nodes shows it.");
-  Metric guests("xvm_node_guests", "gauge", "Number of guests that the node runs.");
-  Metric used("xvm_node_guest_memory_bytes", "gauge", "Memory of those guests.");
-  Metric memory("xvm_node_memory_bytes", "gauge", "Memory of the node.");
-  Metric safe("xvm_node_safe_to_reboot", "gauge", "1 while a reboot of the node harms no guest.");
-  Metric drained("xvm_node_drained_timestamp_seconds", "gauge",
-                 "When the node was drained, by whom and why.");
-  quorate.add({}, list.is_quorate ? 1 : 0);
-  for (const ListedNode& one : list.nodes) {
-    const Label node{"node", one.name};
-    state.add({node, {"state", one.state}}, 1);
-    guests.add({node}, one.guests.size());
-    used.add({node}, one.guest_memory_mib * mib);
-    if (one.memory_mib) memory.add({node}, *one.memory_mib * mib);
-    safe.add({node}, one.is_safe_to_reboot ? 1 : 0);
-    if (one.drained_ms != 0)
-      drained.add({node, {"user", one.drained_by}, {"reason", one.reason}}, one.drained_ms / 1'000);
-  }
-  return quorate.text() + state.text() + guests.text() + used.text() + memory.text() + safe.text() +
-         drained.text();
 }
 
 std::string write_metrics(const std::string& path, const std::string& text) {

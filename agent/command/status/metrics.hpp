@@ -8,7 +8,6 @@
 #pragma once
 
 #include "agent/cluster/survey/situation.hpp"
-#include "agent/command/nodes/node_list.hpp"
 #include "agent/guest/control/last_decision.hpp"
 
 #include <cstdint>
@@ -25,7 +24,6 @@ struct Measured {
 
 std::string to_metrics(const std::vector<Measured>& all, std::int64_t now_s);
 std::string to_metrics(const Problems& problems);
-std::string to_metrics(const NodeList& nodes);
 
 // The file is the old or the new one, never half, and the collector's user can read it. Returns
 // what went wrong.

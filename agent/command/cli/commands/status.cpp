@@ -7,6 +7,7 @@
 #include "agent/cluster/survey/survey.hpp"
 #include "agent/command/cli/commands/resource_options.hpp"
 #include "agent/command/cli/commands/typed_options.hpp"
+#include "agent/command/nodes/node_metrics.hpp"
 #include "agent/command/nodes/node_survey.hpp"
 #include "agent/command/operations/rebalance_operation.hpp"
 #include "agent/command/status/metrics.hpp"
