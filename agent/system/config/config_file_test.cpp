@@ -227,7 +227,7 @@ INSTANTIATE_TEST_SUITE_P(
         Refusal{"URI=qemu+ssh://%n/system", "must be a local URI"},
         Refusal{"PEER_URI=qemu:///system", "lacks %n for the node name"},
         Refusal{"PROBE_GRACE=5d", "out of range"},
-        Refusal{"PROBE_GRACE=1.5 miles", "is not a duration"},
+        Refusal{"PROBE_GRACE=1.5miles", "is not a duration"},
         Refusal{"PROBE_GRACE=m", "is not a duration"},
         Refusal{"PROBE_GRACE=1500ms", "not a whole number of seconds"},
         Refusal{"PROBE_GRACE=25h", "out of range"},
