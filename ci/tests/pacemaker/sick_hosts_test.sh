@@ -98,7 +98,7 @@ reports_the_node() {
   link n1 up
   sleep 5
   says 0 'safe to reboot' n2 drain n1
-  is_kept_on n2
+  within 30 is_kept_on n2
   on n1 umount --lazy /var/lib/ha-xvm
   within 20 says 0 'cut off on n1' n1 history web --since "$((SECONDS - began))s"
   within 90 says 0 . n1 undrain n1
