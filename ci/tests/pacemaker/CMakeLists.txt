@@ -46,9 +46,9 @@ xvm_pacemaker_script_test(claim_migration 3600 ci/tests/pacemaker/two_node_steps
   ci/tests/pacemaker/released_package.sh)
 xvm_pacemaker_script_test(typical_upgrade 3600 ci/tests/pacemaker/typical_steps.sh
   ci/tests/pacemaker/released_package.sh)
-xvm_pacemaker_script_test(everyday 4200 ci/tests/pacemaker/typical_steps.sh
+xvm_pacemaker_script_test(everyday 4200 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(patching 3000 ci/tests/pacemaker/typical_steps.sh docs/manual/hosts.md
   ci/install)
-xvm_pacemaker_script_test(patching 3000 ci/tests/pacemaker/typical_steps.sh docs/manual/hosts.md)
 xvm_pacemaker_script_test(heartbeat 900)
 xvm_pacemaker_script_test(held_guest 1800)
 xvm_pacemaker_script_test(history 1200)

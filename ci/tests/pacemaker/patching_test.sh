@@ -73,7 +73,8 @@ no_guest_has_rebooted() { for guest in db app web; do within 30 has_same_boot "$
 # The alerts go by these series: agent/package/problem_alerts_test.cpp.
 # shellcheck disable=SC2120 # called by within
 has_problems() { # PATTERN...
-  on n3 xvm status --metrics --timeout 20 | sed -n 's/^xvm_problem//p' | tee "$BASE/problems"
+  on n3 xvm status --metrics --timeout 20 | sed -n 's/^xvm_problem//p' | tee "$BASE/problems" ||
+    return
   (($# > 0)) || [[ ! -s $BASE/problems ]] || return
   for pattern; do grep -q "$pattern" "$BASE/problems" || return; done
 }
