@@ -305,8 +305,6 @@ Prepared prepare(const Options& options, const CallTime& time, bool goes_on, boo
   resource->group = options.group;
   resource->config = std::move(parsed.config);
   resource->config.domain = without_libvirts_file(resource->config.domain);
-  if (folder.is_in_memory() && is_in_cluster(resource->config.admin))
-    resource->config.admin = admin_in_cluster(folder.base());
   fault = find_nodes(options, time, goes_on, *resource);
   if (!fault.empty()) {
     p.errors.push_back(fmt::format("{}: NODELIST: {}", options.config, fault));

@@ -14,13 +14,13 @@ constexpr const char* state_file = "state";
 
 constexpr const char* in_use_file = ".in-use";
 
-std::string in_memory(const std::string& base) {
-  return "/run/ha-xvm/" + base.substr(base.starts_with('/') ? 1 : 0);
+std::string in_memory(const std::string& path) {
+  return "/run/ha-xvm/" + path.substr(path.starts_with('/') ? 1 : 0);
 }
 
-std::string base_in_use(const std::string& base, const std::string& resource) {
-  const std::string mark = in_memory(base) + "/" + resource + "/" + in_use_file;
-  return ::access(mark.c_str(), F_OK) == 0 ? in_memory(base) : base;
+std::string path_in_use(const std::string& on_disk) {
+  const std::string mark = in_memory(on_disk) + "/" + in_use_file;
+  return ::access(mark.c_str(), F_OK) == 0 ? in_memory(on_disk) : on_disk;
 }
 
 // Locks and leases stay behind. The state goes first, and only its failure counts.
@@ -33,9 +33,8 @@ FileStatus copy_records(const std::string& from, const std::string& to, bool is_
       return written;
   }
   for (const std::string& name : source.folder.list().names) {
-    const bool goes_along =
-        name.starts_with("decision.") ||
-        (is_return ? name.starts_with("quarantine.") : name == "configuration" || name == "nodes");
+    const bool goes_along = name.starts_with("decision.") ||
+                            (!is_return && (name == "configuration" || name == "nodes"));
     if (!goes_along) continue;
     if (const FileContent file = source.folder.read(name); file.status)
       (void)target.folder.replace(name, file.text);
@@ -47,35 +46,37 @@ FileStatus copy_records(const std::string& from, const std::string& to, bool is_
 
 LocalFolder::LocalFolder(const std::string& base, const std::string& resource)
     : resource_(resource),
-      base_on_disk_(base),
-      base_(base_in_use(base, resource)),
-      path_(base_ + "/" + resource),
+      base_(base),
+      path_(path_in_use(path_on_disk())),
       refusal_(check_plain_name(resource)) {}
 
 FileStatus LocalFolder::move_to_memory() {
   if (!refusal_ || is_in_memory()) return refusal_;
-  LocalFolder copy(in_memory(base_), resource_);
+  const LocalFolder copy(in_memory(base_), resource_);
   std::error_code shows_below;
   std::filesystem::create_directories(std::filesystem::path(copy.base()).parent_path(),
                                       shows_below);
   FileStatus status = copy.create();
   const NodeLock lock = NodeLock::take(copy.path() + "/state.lock", lock_patience_ms);
   // Another process may have been quicker, and written to it since.
-  if (status && !LocalFolder(base_on_disk_, resource_).is_in_memory()) {
+  if (status && path_in_use(path_) == path_) {
     status = copy_records(path_, copy.path(), false);
     if (status) status = copy.open().folder.replace(in_use_file, "");
   }
-  *this = LocalFolder(base_on_disk_, resource_);
+  path_ = path_in_use(path_on_disk());
   return status;
 }
 
 void LocalFolder::move_to_disk() {
   if (!is_in_memory()) return;
   const NodeLock lock = NodeLock::take(path_ + "/state.lock", 0);
-  if (!lock.held() || !LocalFolder(base_on_disk_, resource_).is_in_memory()) return;
-  if (copy_records(path_, base_on_disk_ + "/" + resource_, true))
-    (void)open().folder.remove(in_use_file);
-  *this = LocalFolder(base_on_disk_, resource_);
+  if (!lock.held() || path_in_use(path_on_disk()) != path_) return;
+  if (copy_records(path_, path_on_disk(), true)) (void)open().folder.remove(in_use_file);
+  path_ = path_in_use(path_on_disk());
+}
+
+OpenedFolder LocalFolder::open_on_disk() const {
+  return refusal_.ok() ? open_folder(path_on_disk()) : OpenedFolder{refusal_, {}};
 }
 
 OpenedFolder LocalFolder::open() const {
@@ -83,7 +84,7 @@ OpenedFolder LocalFolder::open() const {
 }
 
 FileStatus LocalFolder::create() const {
-  if (!refusal_) return refusal_;
+  if (!refusal_ || is_in_memory()) return refusal_;
   FileStatus status = make_folder(base_);
   return status.ok() ? make_folder(path_) : status;
 }
@@ -116,14 +117,14 @@ FileStatus LocalFolder::set_state_aside() const {
 
 StoredDefinition LocalFolder::write_copy(DefinitionKind kind, std::string_view text,
                                          std::string_view metadata) const {
-  const OpenedFolder opened = open();
+  const OpenedFolder opened = open_on_disk();
   if (!opened.status) return {opened.status, false, Generation::current, "", ""};
   return write_definition(opened.folder, std::string(to_text(kind)), text, metadata);
 }
 
 FileStatus LocalFolder::write_quarantine(const std::string& node, std::string_view text,
                                          std::string_view metadata) const {
-  const OpenedFolder opened = open();
+  const OpenedFolder opened = open_on_disk();
   if (!opened.status) return opened.status;
   return agent::write_quarantine(opened.folder, node, text, metadata);
 }

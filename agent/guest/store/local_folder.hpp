@@ -30,12 +30,13 @@ class LocalFolder {
  public:
   LocalFolder(const std::string& base, const std::string& resource);
 
-  const std::string& base() const { return base_; }
+  const std::string& base() const { return base_; }  // always on the disk
   const std::string& path() const { return path_; }
 
-  // A guest has to be able to leave a node whose disk is read-only or full. So its directory can be
-  // moved below /run, where each LocalFolder that is made afterwards finds it.
-  bool is_in_memory() const { return base_ != base_on_disk_; }
+  // A guest has to be able to leave a node whose disk is read-only or full. So path() can be moved
+  // below /run, where each LocalFolder that is made afterwards finds it. What has to outlast a
+  // reboot never goes there: claims and definitions are written below base(), or that fails.
+  bool is_in_memory() const { return path_ != path_on_disk(); }
   FileStatus move_to_memory();
   // Changes nothing unless the disk takes the state. No method or job may be using the directory.
   void move_to_disk();
@@ -70,10 +71,11 @@ class LocalFolder {
   bool method_lock_is_held_by(std::int32_t pid) const;
 
  private:
+  std::string path_on_disk() const { return base_ + "/" + resource_; }
   OpenedFolder open() const;
+  OpenedFolder open_on_disk() const;
 
   std::string resource_;
-  std::string base_on_disk_;
   std::string base_;
   std::string path_;
   FileStatus refusal_;

@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <gmock/gmock.h>
 
+#include <unistd.h>
 #include <optional>
 
 namespace xvm::agent {
@@ -100,6 +101,21 @@ TEST_F(LocalOfResource, KeepsACopyOfTheExportAndOfQuarantinedDefinitions) {
   const std::string name(to_text(DefinitionKind::persistent_xml));
   EXPECT_EQ(read_definition(own.folder, name).text, "<domain/>");
   EXPECT_TRUE(local().write_quarantine("node1", "<domain/>", "m"));
+}
+
+TEST_F(LocalOfResource, KeepsOnlyItsStateInMemory) {
+  if (::access("/run", W_OK) != 0) GTEST_SKIP() << "only root may write to /run";
+  (void)set("before");
+  ASSERT_TRUE(local().move_to_memory());
+  EXPECT_TRUE(add_debt());
+  EXPECT_EQ(get("state/web/state"), "before");
+  EXPECT_EQ(local().base(), path_ + "/state");
+  EXPECT_TRUE(local().write_copy(DefinitionKind::persistent_xml, "<domain/>", "m").intact);
+  EXPECT_EQ(get("state/web/definition.xml"), "<domain/>");
+  local().move_to_disk();
+  EXPECT_FALSE(local().is_in_memory());
+  EXPECT_EQ(get("state/web/state"), "befored");
+  std::filesystem::remove_all("/run/ha-xvm" + path_);
 }
 
 TEST_F(LocalOfResource, KnowsWhetherAMethodRuns) {
