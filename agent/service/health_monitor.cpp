@@ -29,8 +29,6 @@ constexpr auto health_every = std::chrono::seconds(3);
 constexpr std::int64_t publish_again_s = 60;
 // By then the guest's next node reports its networks.
 constexpr std::int64_t remember_user_s = 30;
-// By then a bridge is gone on purpose.
-constexpr std::int64_t remember_bridge_s = 86'400;
 
 HistoryRecord event_of(const WatchedGuest& guest, HistoryRecord record) {
   record.node = guest.node;
@@ -125,12 +123,10 @@ class HealthMonitor {
     }
   }
 
-  // A bridge that is gone remains a fault for a guest that has left. One that prefers this node
-  // would otherwise be sent back at once.
   void add_port_faults(std::vector<ReportedFault>& all) {
     std::erase_if(port_faults_, [](const auto& one) {
       const auto& [port, since_s] = one.second;
-      return has_link(port.bridge) || uptime_s() - since_s > remember_bridge_s;
+      return !node::misses_bridge(has_link(port.bridge), uptime_s() - since_s);
     });
     for (const LoosePort& one : stranded_) {
       if (const auto guest = state_.guests.find(one.uuid); guest != state_.guests.end())

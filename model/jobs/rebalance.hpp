@@ -8,6 +8,10 @@
 
 namespace xvm::jobs {
 
+// A guest may have had to wait for another one to leave its target. So the command plans again
+// after all have arrived, as if it were typed anew.
+inline constexpr int most_rebalance_rounds = 5;
+
 // By guest, its target. Needs Snapshot::balance_facts.
 std::map<Resource, Node> moves_to_balance(const Snapshot& s);
 

@@ -48,6 +48,12 @@ enum class Uplink : std::uint8_t {
   down,
 };
 
+// A bridge that is gone remains a fault for a guest that has left the node. One that prefers the
+// node would otherwise be sent back at once. After a day, the bridge is gone on purpose.
+constexpr bool misses_bridge(bool is_back, std::int64_t since_guest_left_s) {
+  return !is_back && since_guest_left_s <= 86'400;
+}
+
 // For so long another node must have been better. A switch does not take all its ports down or up
 // in the same second.
 inline constexpr std::int64_t better_for_s = 15;

@@ -276,6 +276,7 @@ constexpr std::array deeds{
     DeedRow{job_drain_with_consent, "job drain NODE with consent", "... with `--allow-reboot --allow-stop`", pacemaker, is(Kind::job_command, JobCommand::drain_with_consent), nothing, simulated},
     DeedRow{job_undrain, "job undrain NODE for DOMAIN", "`xvm undrain`, with that guest to return", pacemaker, is(Kind::job_command, JobCommand::undrain), nothing, simulated},
     DeedRow{job_leave, "job leave NODE", "`systemctl stop pacemaker`, which drains the node first", pacemaker, is(Kind::job_command, JobCommand::leave), nothing, simulated},
+    DeedRow{job_rebalance, "job rebalance on NODE", "one round of `xvm rebalance`, typed there", pacemaker, is(Kind::job_command, JobCommand::rebalance), nothing, simulated},
     DeedRow{uplink_down, "uplink of NODE goes down", "its guests are cut off; the cluster's own network is intact", pacemaker, is(Kind::uplink_down), uplink_up, simulated},
     DeedRow{uplink_up, "uplink of NODE comes up", "... and no longer", pacemaker, is(Kind::uplink_up), nothing, simulated},
     DeedRow{forecast_fails, "forecasts on NODE fail", "its controller gets no answer from the scheduler, and decides nothing", pacemaker, is(Kind::forecast_fails), forecast_works, simulated},

@@ -165,6 +165,7 @@ enum class DeedWord : std::uint8_t {
   job_drain_with_consent,
   job_undrain,
   job_leave,
+  job_rebalance,
   uplink_down,
   uplink_up,
   forecast_fails,

@@ -88,6 +88,25 @@ jobs::CapacityView capacity_view(const W& w, const jobs::Snapshot& s) {
   return view;
 }
 
+// As set_balance_facts() of the agent. Without capacity, all guests are alike and fit on each node.
+template <PacemakerWorld W>
+jobs::CapacityView balance_facts(const W& w, const jobs::Snapshot& s) {
+  jobs::CapacityView view = capacity_view(w, s);
+  view.member_rules = view.facts.rules;
+  for (jobs::Node n = 0; n < w.node_count; ++n) {
+    const std::string& name = view.node_names.emplace_back(std::to_string(n));
+    if (!s.has_service(n)) continue;
+    placement::NodeMemory& report = view.facts.reports[name];
+    report.total = w.node_memory != 0 ? w.node_memory : w.domain_count;
+    for (unsigned d = 0; d < w.domain_count; ++d) {
+      if (!fakes::active(w.domains[d].places[n].cell)) continue;
+      const std::uint32_t memory = w.pacemaker.resources[d].config.memory;
+      report.domains.push_back({.resource = view.names[d], .amount = std::max(memory, 1U)});
+    }
+  }
+  return view;
+}
+
 // With a new hold, as HoldGraph::reserve_room() of the agent.
 template <PacemakerWorld W>
 void reserve_capacity(W& w, unsigned side, unsigned domain, NodeId home) {

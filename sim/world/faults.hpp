@@ -367,6 +367,9 @@ struct FaultLister {
         return;
       case Fault::restart_demanded: return on_resources();
       case Fault::reconfigure: return on_configuration();
+      case Fault::rebalance:
+        if (has_timed_service(w)) on_jobs({JobCommand::rebalance});
+        return;
       case Fault::claim_rolled_back: return on_records();
       case Fault::edit:
         return on_definitions(Kind::change, {Alteration::edit, Alteration::restore});

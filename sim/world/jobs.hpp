@@ -164,6 +164,7 @@ inline jobs::Change change_of(const Choice& c) {
     case JobCommand::leave: return {leave, {}, n};
     case JobCommand::drain: return {drain, {}, n};
     case JobCommand::drain_with_consent: return {drain, {}, n, {true, true, true}};
+    case JobCommand::rebalance: return {rebalance};
     case JobCommand::restore:
     case JobCommand::undrain: break;
   }
@@ -174,13 +175,15 @@ inline jobs::Change change_of(const Choice& c) {
 template <PacemakerWorld W>
 void submit_job(W& w, const Choice& c, NodeId console, Scratch& s) {
   const jobs::Change change = change_of(c);
-  JobSnapshot<W> snapshot(w, change.command == jobs::Command::leave ? c.node : console,
-                          undecided_nodes(w));
+  const bool rebalances = change.command == jobs::Command::rebalance;
+  const bool is_typed_there = rebalances || change.command == jobs::Command::leave;
+  JobSnapshot<W> snapshot(w, is_typed_there ? c.node : console, undecided_nodes(w));
+  if (rebalances) snapshot.balance_facts = balance_facts(w, snapshot);
   const jobs::Node n = change.node;
   if (change.command == jobs::Command::leave) w.jobs[n].leaves = true;
   if (change.command == jobs::Command::undrain)
     snapshot.configuration.resources[c.domain].drained_from = n;
-  commit(w, snapshot, plan_change(snapshot, change).next, console, s);
+  commit(w, snapshot, plan_change(snapshot, change).next, rebalances ? c.node : console, s);
 }
 
 // After every choice.

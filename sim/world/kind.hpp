@@ -168,6 +168,7 @@ enum class JobCommand : std::uint8_t {
   undrain,
   leave,      // systemctl stop pacemaker
   power_off,  // systemctl poweroff
+  rebalance,
 };
 
 // `xvm rule`, `set` and `capacity` (sim/world/reconfiguration.hpp). A rule's partner is the guest

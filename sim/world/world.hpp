@@ -397,8 +397,10 @@ enum class Fault : std::uint8_t {
   restart_demanded,
   // Only with --setup placement, or by name.
   reconfigure,
+  // Only beside jobs, or by name.
+  rebalance,
 };
-inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::reconfigure) + 1;
+inline constexpr std::size_t fault_count = static_cast<std::size_t>(Fault::rebalance) + 1;
 inline constexpr std::size_t first_job_fault = static_cast<std::size_t>(Fault::job_migrate);
 inline constexpr std::size_t first_service_fault = static_cast<std::size_t>(Fault::service_kill);
 inline constexpr std::size_t first_definition_fault = static_cast<std::size_t>(Fault::edit);

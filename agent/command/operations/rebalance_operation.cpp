@@ -4,6 +4,7 @@
 #include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 #include "agent/system/process/background_call.hpp"
+#include "model/jobs/rebalance.hpp"
 #include "model/placement/balance.hpp"
 
 #include <algorithm>
@@ -73,12 +74,10 @@ bool await_arrivals(ClusterOperation& operation, std::vector<PlannedAction>& mad
 }  // namespace
 
 Outcome rebalance(const OperationOrder& order) {
-  // A guest may have had to wait for another one to leave its target.
-  constexpr int most_rounds = 5;
   ClusterOperation operation(order);
   Outcome& outcome = operation.outcome;
   std::vector<PlannedAction> made;
-  for (int round = 0; round < most_rounds; ++round) {
+  for (int round = 0; round < jobs::most_rebalance_rounds; ++round) {
     await_sizes(operation, order.crm);
     if (!operation.apply({.command = jobs::Command::rebalance}, {})) break;
     const bool goes_on = !operation.planned_guests().empty() && await_arrivals(operation, made);
