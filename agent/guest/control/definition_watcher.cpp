@@ -166,6 +166,12 @@ class Watcher : public std::enable_shared_from_this<Watcher> {
     if (!prepared) return;
     const DefinitionPlaces places = places_of_watched(*prepared);
     if (!domain) unlist_soon(places);
+    if (!is_listed) {
+      HistoryLog::of(state_base_)
+          .append({.type = EventType::emulator_began,
+                   .node = prepared->resource->node_name(places.self),
+                   .resource = places.resource});
+    }
     const auto stored = [&places] { return places.own().read().stored.content.definition; };
     // A save may wait for the very storage that hangs.
     const std::string before = stored();

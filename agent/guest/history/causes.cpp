@@ -104,6 +104,15 @@ std::optional<EventType> switch_of(EventType type) {
   return std::nullopt;
 }
 
+const HistoryRecord* end_of(const HistoryRecord& command,
+                            const std::vector<HistoryRecord>& records) {
+  const auto end = std::ranges::find_if(records, [&](const HistoryRecord& r) {
+    return (r.type == EventType::command_succeeded || r.type == EventType::command_failed) &&
+           r.node == command.node && r.since_ms == command.at_ms;
+  });
+  return end == records.end() ? nullptr : &*end;
+}
+
 // A node notes its standby anew at each boot.
 const HistoryRecord* beginning_of_drain(const std::vector<HistoryRecord>& records,
                                         const std::string& node) {
@@ -112,10 +121,8 @@ const HistoryRecord* beginning_of_drain(const std::vector<HistoryRecord>& record
            has_word(r, node, same_node);
   };
   const auto was_refused = [&](const HistoryRecord& command) {
-    return std::ranges::any_of(records, [&](const HistoryRecord& end) {
-      return end.type == EventType::command_failed && end.node == command.node &&
-             end.since_ms == command.at_ms && end.text.empty();
-    });
+    const HistoryRecord* end = end_of(command, records);
+    return end != nullptr && end->type == EventType::command_failed && end->text.empty();
   };
   const HistoryRecord* first = nullptr;
   for (const HistoryRecord& r : records) {

@@ -18,6 +18,10 @@ struct ActionCause {
   bool stays_off = false;  // somebody wants that
 };
 
+// Null: it still runs, or was killed.
+const HistoryRecord* end_of(const HistoryRecord& command,
+                            const std::vector<HistoryRecord>& records);
+
 // Of the types that begin and end a state, such as a standby: the one that begins it.
 std::optional<EventType> switch_of(EventType type);
 

@@ -11,6 +11,8 @@
 namespace xvm::agent {
 namespace {
 
+constexpr std::uint64_t skew_ms = 2'000;  // between the clocks of two nodes
+
 // What is known of one guest up to the record at hand.
 struct GuestTrack {
   std::string guest{};
@@ -21,8 +23,10 @@ struct GuestTrack {
   bool is_paused = false;
   bool is_impaired = false;  // down, although its domain is active
   std::uint64_t watchdog_ms = 0;
-  std::uint64_t emulator_ended_ms = 0;
-  bool is_unstarted = false;  // down, because its start after a stop has failed
+  // What the watchers have seen in the last period. In maintenance, no monitor tells more.
+  std::set<std::string> emulators{};    // by their nodes
+  std::uint64_t emulator_ended_ms = 0;  // the last of them
+  bool is_unstarted = false;            // down, because its start after a stop has failed
   std::vector<std::pair<std::uint64_t, std::uint64_t>> pauses{};  // of migrations: when, how long
   std::uint64_t last_estimate_ms = 0;
   std::uint64_t migration_failed_ms = 0;  // in the last period
@@ -38,6 +42,7 @@ struct GuestTrack {
     periods.push_back({.state = state, .node = on, .from_ms = at_ms});
     is_paused = is_impaired = is_unstarted = false;
     watchdog_ms = emulator_ended_ms = 0;
+    emulators = {on};
     migration_failed_ms = 0;
     not_held.clear();
   }
@@ -58,6 +63,7 @@ class Chronicle {
       if (r.type == EventType::booted) correct_fencing(r);
     }
     for (const HistoryRecord& r : records) r.resource.empty() ? take_of_node(r) : take_of_guest(r);
+    for (auto& [resource, track] : tracks) begin_unmonitored_outage(track);
     std::ranges::stable_sort(events, {}, &HistoryEvent::time_ms);
   }
 
@@ -117,23 +123,24 @@ class Chronicle {
       if (!track.runs_on(node)) continue;
       r.resource = resource;
       add(r, EventType::lost, cause).to = node;
-      // A node without Corosync lives until it is fenced, but has no monitors. After a longer time
-      // a person may have started the guest again, which nothing records during a maintenance.
-      constexpr std::uint64_t longest_fencing_ms = 600'000;
-      const std::uint64_t lost_ms = r.since_ms == 0 ? r.at_ms : r.since_ms;
-      const std::uint64_t ended_ms = track.emulator_ended_ms;
-      const bool was_off = ended_ms != 0 && lost_ms < ended_ms + longest_fencing_ms;
-      begin_outage(track, was_off ? std::min(ended_ms, lost_ms) : lost_ms, cause);
+      // A node without Corosync lives until it is fenced, but has no monitors.
+      begin_outage(track, r.since_ms == 0 ? r.at_ms : r.since_ms, cause);
     }
   }
 
   static void begin_outage(GuestTrack& track, std::uint64_t at_ms, std::string cause) {
+    if (track.emulator_ended_ms != 0) at_ms = std::min(at_ms, track.emulator_ended_ms);
     if (!track.is(GuestState::down)) track.enter(GuestState::down, track.node(), at_ms);
     // The first cause counts.
     if (!std::exchange(track.is_impaired, false)) track.cause = std::move(cause);
     track.has_failed = track.is_estimate = true;
     track.is_paused = false;
     track.last_estimate_ms = at_ms;
+  }
+
+  static void begin_unmonitored_outage(GuestTrack& track) {
+    if (track.is(GuestState::running) && track.emulator_ended_ms != 0)
+      begin_outage(track, track.emulator_ended_ms, "it had ended while it was not monitored");
   }
 
   static void end_outage(GuestTrack& track, HistoryEvent& event) {
@@ -148,6 +155,7 @@ class Chronicle {
     if (track.periods.empty() || track.is(GuestState::stopped) || track.is_unstarted) {
       return end_outage(track, add(r, EventType::started, causes_.of(r).text));
     }
+    begin_unmonitored_outage(track);
     constexpr std::uint64_t recovery_ms = 60'000;
     if (track.is(GuestState::running) && track.migration_failed_ms != 0 &&
         r.since_ms < track.migration_failed_ms + recovery_ms) {
@@ -180,12 +188,12 @@ class Chronicle {
 
   // It runs, and no action of the cluster has started it.
   void take_sighting(const HistoryRecord& r, GuestTrack& track) {
+    track.emulators.insert(r.node);
     track.emulator_ended_ms = 0;
     if (track.is_paused && track.node() == r.node)
       return end_outage(track, add(r, EventType::resumed));
     if (track.runs_on(r.node)) return;
     // The source of a migration may have looked just before it, by a clock that is a little ahead.
-    constexpr std::uint64_t skew_ms = 2'000;
     if (r.type == EventType::running && track.is(GuestState::running) &&
         r.since_ms < track.periods.back().from_ms + skew_ms) {
       return;
@@ -195,16 +203,30 @@ class Chronicle {
   }
 
   // A start that was killed has recorded nothing, and neither has one by hand.
-  void take_unrecorded_boot(const HistoryRecord& r, GuestTrack& track) {
+  void take_unrecorded_boot(const HistoryRecord& r, GuestTrack& track, std::uint64_t booted_ms) {
+    // A migration by hand ends one emulator as another takes over, by two clocks.
+    if (booted_ms > track.emulator_ended_ms + skew_ms) begin_unmonitored_outage(track);
     const bool was_off = !track.periods.empty() && !track.is(GuestState::running) &&
                          !track.is_paused && !track.is_impaired &&
-                         track.periods.back().from_ms < r.booted_ms;
+                         track.periods.back().from_ms < booted_ms;
     if (!was_off) return;
     HistoryEvent& event = add(r, EventType::adopted);
-    event.time_ms = r.booted_ms;
+    event.time_ms = booted_ms;
     track.is_estimate = true;
-    track.last_estimate_ms = r.booted_ms;
+    track.last_estimate_ms = booted_ms;
     end_outage(track, event);
+  }
+
+  void take_emulator(const HistoryRecord& r, GuestTrack& track) {
+    if (r.type == EventType::emulator_ended) {
+      if (track.emulators.erase(r.node) != 0 && track.emulators.empty())
+        track.emulator_ended_ms = r.since_ms;
+      return;
+    }
+    if (track.is(GuestState::running) && track.emulator_ended_ms != 0)
+      take_unrecorded_boot(r, track, r.at_ms);
+    track.emulators.insert(r.node);
+    track.emulator_ended_ms = 0;
   }
 
   void take_migration(const HistoryRecord& r, GuestTrack& track) {
@@ -213,7 +235,7 @@ class Chronicle {
     event.from = r.node;
     event.to = r.subject;
     if (r.type == EventType::migration_failed) track.migration_failed_ms = r.at_ms;
-    if (r.type != EventType::migrated) return;
+    if (r.type != EventType::migrated) return (void)track.emulators.erase(r.subject);
     if (track.is_impaired && event.cause.empty()) event.cause = track.cause;
     event.downtime_ms = r.paused_ms;
     track.pauses.emplace_back(r.at_ms, r.paused_ms.value_or(0));
@@ -261,7 +283,7 @@ class Chronicle {
     using enum EventType;
     GuestTrack& track = tracks[r.resource];
     if (!r.guest.empty()) track.guest = r.guest;
-    take_unrecorded_boot(r, track);
+    take_unrecorded_boot(r, track, r.booted_ms);
     switch (r.type) {
       case started: return take_start(r, track);
       case stopped: return take_stop(r, track);
@@ -281,9 +303,8 @@ class Chronicle {
         if (track.is_impaired && track.node() == r.node) end_outage(track, add(r, r.type));
         return;
       case watchdog: return take_watchdog(r, track);
-      case emulator_ended:
-        if (track.runs_on(r.node)) track.emulator_ended_ms = r.since_ms;
-        return;
+      case emulator_began:
+      case emulator_ended: return take_emulator(r, track);
       // The stop that follows a migration finds the same.
       case not_held:
         if (std::exchange(track.not_held, r.text) != r.text) add(r, r.type, r.text);

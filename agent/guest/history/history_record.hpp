@@ -43,6 +43,7 @@ enum class EventType : std::uint8_t {
   edited,
   disabled,        // explains a stop; no event
   emulator_ended,  // at since_ms, and no stop or migration has followed; no event
+  emulator_began,  // and no method has announced it; no event
   // Of a node.
   fenced,
   booted,

@@ -128,6 +128,31 @@ TEST_F(Story, CountsFromTheEndOfAnEmulatorThatNoMonitorSawBeforeTheFencing) {
   EXPECT_EQ(history().availability.at(0).downtime_ms, 6'000);
 }
 
+TEST_F(Story, CountsAGuestThatEndsInMaintenanceAsDown) {
+  web(emulator_ended, 101, "n1");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 910'000);
+  web(powered_off, 300, "n1");
+  web(started, 310, "n1");
+  EXPECT_THAT(told(),
+              ElementsAre("powered off on n1",
+                          "restarted on n1: it had powered off; down for about 3 min 30 s"));
+}
+
+TEST_F(Story, CountsUntilSomebodyStartsThatGuestByHand) {
+  web(emulator_ended, 101, "n1");
+  web(emulator_began, 160, "n2");
+  EXPECT_THAT(told(), ElementsAre("found running on n2; down for about 60.0 s"));
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 60'000);
+}
+
+TEST_F(Story, TakesAMigrationByHandForNoOutage) {
+  web(emulator_began, 100, "n2");
+  web(emulator_ended, 103, "n1");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 0);
+  web(emulator_ended, 1'001, "n2");
+  EXPECT_EQ(history().availability.at(0).downtime_ms, 10'000);
+}
+
 TEST_F(Story, TellsThatACommandWasRefused) {
   type({"migrate", "wbe", "n1"}, 100, command_failed, 101);
   EXPECT_THAT(told("").back(), HasSubstr("xvm migrate wbe n1 on n2, which did not succeed"));

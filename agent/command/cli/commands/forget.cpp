@@ -3,6 +3,7 @@
 #include "agent/command/cli/commands/resource_options.hpp"
 #include "agent/command/cli/commands/text_command.hpp"
 #include "agent/command/lifecycle/forget_command.hpp"
+#include "agent/guest/history/causes.hpp"
 #include "agent/guest/history/history_log.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
@@ -18,10 +19,8 @@ bool was_forgotten(Options o) {
   if (complete(o).empty()) return false;
   const std::vector<HistoryRecord> records = HistoryLog::of(default_state_folder).read();
   const auto has_succeeded = [&](const HistoryRecord& command) {
-    return std::ranges::any_of(records, [&](const HistoryRecord& end) {
-      return end.type == EventType::command_succeeded && end.node == command.node &&
-             end.since_ms == command.at_ms;
-    });
+    const HistoryRecord* end = end_of(command, records);
+    return end != nullptr && end->type == EventType::command_succeeded;
   };
   return std::ranges::any_of(records, [&](const HistoryRecord& r) {
     return std::ranges::count(r.words, name) > 0 && r.words.front() == "forget" && has_succeeded(r);
