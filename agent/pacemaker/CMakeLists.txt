@@ -22,14 +22,15 @@ xvm_room(agent_crm
     migration_targets.cpp
     move_constraint.cpp
     needed_resources.cpp
+    next_transition.cpp
     placement_edits.cpp
     private_attribute.cpp
     probe_history.cpp
     refusal_mark.cpp
     resource_history.cpp
     restart_mark.cpp
+    rule_influence.cpp
     rule_members.cpp
-    next_transition.cpp
     rules.cpp
     schedule.cpp
     schedule_cache.cpp

@@ -276,6 +276,18 @@ Schedule CrmClient::schedule(const std::string& cib, ScheduleDetail detail) cons
   return schedule;
 }
 
+Schedule CrmClient::schedule_after(const std::string& cib) const {
+  const Descriptor input = text_as_input(cib);
+  const Descriptor output = text_as_input("");
+  const CommandRun run = run_crm_tool(
+      *this, "crm_simulate",
+      {"--quiet", "--xml-pipe", "--simulate", "--save-output", path_in_proc(output)}, input.get());
+  if (!run.succeeded()) return {.trouble = "crm_simulate: " + run.note};
+  std::ostringstream saved;
+  saved << std::ifstream(path_in_proc(output)).rdbuf();
+  return schedule(saved.str());
+}
+
 std::string CrmClient::commit(const std::string& present, const std::string& next) const {
   constexpr int they_differ = 1;
   const Descriptor before = text_as_input(present);

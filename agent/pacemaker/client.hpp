@@ -71,6 +71,8 @@ struct CrmClient {
   Schedule read(ScheduleDetail detail = ScheduleDetail::actions) const;
   // What the scheduler makes of that CIB. The cluster is not asked.
   Schedule schedule(const std::string& cib, ScheduleDetail detail = ScheduleDetail::actions) const;
+  // ... once the actions of that schedule have all succeeded.
+  Schedule schedule_after(const std::string& cib) const;
 
   // Puts `next` in the place of `present`, unless the configuration has changed since that was
   // read. Returns why it was not done, or may not have been. For cib_change.hpp alone.

@@ -1,6 +1,6 @@
-// Pacemaker counts the stickiness of whatever is colocated with a guest against the partner of its
-// optional anti-colocation. So once a guest and its address have arrived beside that partner, the
-// next transition can send the partner away, even by a reboot. The first transition shows nothing.
+// A broken optional colocation of another tool can move its partner, even by a reboot
+// (placement::may_have_influence()). That happens only once the guest and its followers have
+// arrived, so the first transition shows nothing of it.
 #pragma once
 
 #include "agent/pacemaker/client.hpp"

@@ -3,6 +3,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/derived_priority.hpp"
+#include "agent/pacemaker/rule_influence.hpp"
 #include "agent/pacemaker/rules.hpp"
 #include "model/placement/fallback.hpp"
 
@@ -60,6 +61,12 @@ void write_capacity(pugi::xml_node nodes, const placement::Attribute& a) {
            a.name, a.value);
 }
 
+void write_influence(pugi::xml_node constraints, const placement::Attribute& a) {
+  pugi::xml_node colocation = constraints.find_child_by_attribute("id", a.owner.c_str());
+  colocation.remove_attribute(a.name.c_str());
+  if (!a.value.empty()) set_attribute(colocation, a.name.c_str(), a.value);
+}
+
 void write_fallback(pugi::xml_node constraints, const placement::Attribute& a) {
   const std::string id = placement::fallback_prefix + a.owner;
   pugi::xml_node location = constraints.find_child_by_attribute("id", id.c_str());
@@ -84,6 +91,10 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
     constraints.remove_child(constraints.find_child_by_attribute("id", id.c_str()));
   for (const placement::Rule& rule : edits.added_rules)
     write_rule(constraints, rule, edits.outweighs_stickiness);
+  if (!edits.added_rules.empty() && !edits.outweighs_stickiness) {
+    for (const placement::Attribute& a : influence_edits(configuration))
+      write_influence(constraints, a);
+  }
   if (edits.attributes.empty()) return;
   std::map<std::string_view, pugi::xml_node> resources;
   for (const pugi::xpath_node& found :
@@ -103,6 +114,7 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
       case Section::timeout: write_timeout(resources[a.owner], a); break;
       case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
       case Section::fallback: write_fallback(constraints, a); break;
+      case Section::influence: write_influence(constraints, a); break;
       case Section::option: write_option(configuration, a);
     }
   }

@@ -17,8 +17,6 @@ namespace {
 using placement::Rule;
 using placement::RuleKind;
 
-constexpr long infinite_score = 1'000'000;
-
 long score_in(pugi::xml_node element) { return parse_score(element.attribute("score").value()); }
 
 std::vector<std::string> ids_at(pugi::xml_node element, const char* path) {

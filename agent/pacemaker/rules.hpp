@@ -8,6 +8,8 @@
 
 namespace xvm::agent::pacemaker {
 
+inline constexpr long infinite_score = 1'000'000;
+
 long parse_score(const std::string& text);
 
 // Without those that ha-xvm sets and removes by itself.

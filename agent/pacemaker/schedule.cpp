@@ -93,6 +93,9 @@ Schedule read_schedule(std::string_view xml, ScheduleDetail detail) {
     const bool is_banned = *weight.attribute("score").value() == '-';
     (is_banned ? banned : allowed).insert(node);
     (is_banned ? allowed : banned).erase(node);  // the last score counts
+    std::set<std::string>& disfavoured = schedule.disfavoured[weight.attribute("id").value()];
+    disfavoured.erase(node);
+    if (weight.attribute("score").as_int() < 0) disfavoured.insert(node);
   }
   return schedule;
 }

@@ -37,7 +37,8 @@ struct Schedule {
   std::set<std::string> probed{};  // resources that are due for a probe
   std::map<std::string, std::set<std::string>>
       banned{};  // by resource: nodes with a negative score
-  std::map<std::string, std::set<std::string>> allowed{};  // ... and with another one
+  std::map<std::string, std::set<std::string>> allowed{};      // ... and with another one
+  std::map<std::string, std::set<std::string>> disfavoured{};  // banned, but by a finite score
   std::vector<ScheduledAction> internal_actions{};
   bool is_futile = false;  // the transition cannot begin any action
   std::string cib{};       // that it is of

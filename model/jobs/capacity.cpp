@@ -61,7 +61,7 @@ Node keeper_of_capacity(const Snapshot& s) {
 void update_amounts(const Snapshot& s, const CapacityView& view, Decision& decision) {
   const bool is_on = view.present.settings.has_value();
   placement::Edits edits = update_capacity(view.present, view.facts);
-  if (is_on) std::ranges::copy(view.misplaced_options, std::back_inserter(edits.attributes));
+  std::ranges::copy(view.corrections, std::back_inserter(edits.attributes));
   decision.next = with_harmless(s, edits);
   if (is_half_removed(view.present)) decision.capacity = CapacityNews::half_removed;
   if (decision.next.edits != edits) decision.capacity = CapacityNews::harmful;

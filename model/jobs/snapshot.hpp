@@ -195,7 +195,8 @@ struct CapacityView {
   placement::MemoryFacts facts{};
   std::vector<std::string> names{};  // of the resources in those two
   placement::Ranks ranks{};
-  std::vector<placement::Attribute> misplaced_options{};  // the edits that move them
+  // The edits that move misplaced options, and correct the influence of our rules.
+  std::vector<placement::Attribute> corrections{};
   // In the status, by member. Nothing: this Pacemaker does not read them there.
   std::optional<std::map<std::string, placement::Amounts>> copies{};
   std::vector<std::string> node_names{};

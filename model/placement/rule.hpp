@@ -45,6 +45,13 @@ struct Rule {
 inline constexpr int partner_score = 20;
 inline constexpr int node_score = 10;
 
+// Pacemaker considers a rule when it places the partner too, unless the rule has no *influence*.
+// But it then adds the whole stickiness of whatever must run with the rule's resource, such as an
+// address, and that outweighs the partner's own: it would be moved, even by a reboot.
+inline bool may_have_influence(const Rule& rule, bool has_followers) {
+  return rule.is_mandatory || !has_followers;
+}
+
 // By resource, the nodes where it is active.
 using Places = std::map<std::string, std::set<std::string>>;
 

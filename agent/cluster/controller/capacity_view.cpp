@@ -4,6 +4,7 @@
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/derived_priority.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
+#include "agent/pacemaker/rule_influence.hpp"
 #include "agent/pacemaker/rule_members.hpp"
 #include "agent/pacemaker/rules.hpp"
 #include "agent/pacemaker/transient_amounts.hpp"
@@ -42,8 +43,10 @@ jobs::CapacityView capacity_view(const CibSnapshot& s, const std::vector<NodeVal
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) view.names.push_back(s.id_of(r));
   if (view.present.settings) {
     view.facts = memory_facts(s, reports);
-    view.misplaced_options = pacemaker::misplaced_options(configuration);
+    view.corrections = pacemaker::misplaced_options(configuration);
   }
+  std::ranges::move(pacemaker::influence_edits(configuration),
+                    std::back_inserter(view.corrections));
   if (view.present.settings || s.text().find(pacemaker::derived_priority_mark) != std::string::npos)
     view.ranks = pacemaker::read_ranks(configuration);
   return view;

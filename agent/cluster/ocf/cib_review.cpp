@@ -5,9 +5,11 @@
 #include "agent/cluster/ocf/fencing_review.hpp"
 #include "agent/cluster/ocf/parameters.hpp"
 #include "agent/cluster/ocf/take_over_plan.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/pacemaker/client.hpp"
 #include "agent/pacemaker/guest_hold.hpp"
+#include "agent/pacemaker/rule_influence.hpp"
 #include "agent/system/config/config_file.hpp"
 #include "agent/system/process/command_run.hpp"
 #include "model/text/foreign_text.hpp"
@@ -164,6 +166,27 @@ void review_meta(const std::string& resource, const CibValues& guest, Deviations
   }
 }
 
+void review_influence(pugi::xml_node configuration, Deviations& found) {
+  for (const placement::Rule& rule : rules_that_move_partners(configuration)) {
+    const pugi::xml_node partner = with_id(configuration.child("resources"), rule.partner);
+    const auto is_guest = [&](const pugi::xpath_node& p) {
+      return is_our_guest(configuration, p.node());
+    };
+    if (std::ranges::none_of(partner.select_nodes("descendant-or-self::primitive"), is_guest))
+      continue;
+    found.push_back(
+        {.is_grave = true,
+         .text = fmt::format("after a failover of {}, the constraint {} can move or reboot {}; "
+                             "recommended: influence=false",
+                             rule.resource, rule.id, rule.partner),
+         .cure = fmt::format(
+             "{}cibadmin --modify --xml-text '<rsc_colocation id=\"{}\" "
+             "influence=\"false\"/>'",
+             has_influence_in_schema(configuration) ? "" : "cibadmin --upgrade --force && ",
+             rule.id)});
+  }
+}
+
 // The agent keeps a running guest despite them, so nothing else would show.
 void review_parameters(pugi::xml_node primitive, const CibValues& guest, Deviations& found) {
   std::map<std::string, std::string> values;
@@ -249,6 +272,7 @@ Deviations review_cluster(pugi::xml_node configuration) {
   Deviations found;
   review_fencing(configuration, found);
   review_version(configuration, found);
+  review_influence(configuration, found);
   for (const char* name : {"transition-delay", "priority-fencing-delay"})
     review_delay(name, cluster_option(configuration, name), found);
   const std::string fences_unseen = cluster_option(configuration, "startup-fencing");

@@ -105,6 +105,24 @@ std::string FreeRoom::node_despite_rules(const std::string& resource,
   return {};
 }
 
+bool FreeRoom::is_last_resort(const std::string& resource, const std::string& node,
+                              const Schedule& schedule) const {
+  const auto scores = schedule.disfavoured.find(resource);
+  if (scores == schedule.disfavoured.end() || !scores->second.contains(node)) return false;
+  Places places = schedule.places_afterwards();
+  bool avoids_partner = false;
+  for (const placement::Rule& rule : rules_) {
+    if (!rule.is_about(resource)) continue;
+    if (rule.kind == placement::RuleKind::other ||
+        (rule.kind == placement::RuleKind::avoid && std::ranges::count(rule.nodes, node) > 0))
+      return false;
+    avoids_partner |=
+        rule.kind == placement::RuleKind::apart &&
+        places[rule.resource == resource ? rule.partner : rule.resource].contains(node);
+  }
+  return avoids_partner;
+}
+
 bool FreeRoom::is_ample_without(const std::string& node, const Places& places) const {
   const placement::Amounts arriving = used_on(node, capacity_, places);
   for (const auto& [other, room] : capacity_.nodes) {

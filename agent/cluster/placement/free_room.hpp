@@ -30,6 +30,10 @@ class FreeRoom {
 
   // Where the service starts a guest that only a "should" rule keeps down. Empty: nowhere.
   std::string node_despite_rules(const std::string& resource, const Schedule& schedule) const;
+  // Only an optional anti-colocation speaks against that node. Pacemaker drops it once no other
+  // node is left. `schedule` needs its scores.
+  bool is_last_resort(const std::string& resource, const std::string& node,
+                      const Schedule& schedule) const;
 
   // Each other node could take all of this one's guests.
   bool is_ample_without(const std::string& node, const placement::Places& places) const;

@@ -344,7 +344,10 @@ class LossReview {
       is_simulated = true;
       for (const std::string& node : loss.banned[guest.resource]) {
         const std::string own = listed(guest, node);
-        if (!own.empty() && own != place && !guest.excluded.contains(own)) {
+        if (own.empty() || own == place || guest.excluded.contains(own)) continue;
+        if (room_.is_last_resort(guest.resource, node, answers_.losses.at(failed))) {
+          std::ranges::stable_partition(guest.nodes, [&](const auto& one) { return one != own; });
+        } else {
           guest.excluded[own] = reason_of_ban(guest, node, answers_.losses.at(failed));
         }
       }

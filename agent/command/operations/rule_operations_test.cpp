@@ -1,6 +1,11 @@
 #include "agent/command/operations/rule_operations.hpp"
 
+#include "agent/cluster/ocf/cib_review.hpp"
+#include "agent/cluster/placement/free_room.hpp"
 #include "agent/command/operations/testing/operated_cluster.hpp"
+#include "agent/pacemaker/lost_node.hpp"
+#include "agent/pacemaker/placement_edits.hpp"
+#include "agent/pacemaker/rule_influence.hpp"
 
 #include <gmock/gmock.h>
 
@@ -39,6 +44,63 @@ TEST_F(RuleOperation, ThatAMigrationBreaksRebootsNoPartnerUnasked) {
   EXPECT_EQ(refusal(), "");
   cluster.run("./crm_resource -r ip --meta -p resource-stickiness -v 100");
   EXPECT_THAT(refusal(), HasSubstr("reboot db"));
+}
+
+// web-rs runs on n1, and has an address. db runs on n2.
+class RuleWithAddress : public OperatedCluster {
+ protected:
+  RuleWithAddress() {
+    cluster.run("sed -i s/pacemaker-3.0/pacemaker-3.7/ cib");
+    cluster.add_guest("db", "n2");
+    cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy">
+      <meta_attributes id="ip-meta"><nvpair id="ip-sticks" name="resource-stickiness" value="100"/>
+      </meta_attributes></primitive>)",
+                R"(<rsc_colocation id="ip-with" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)");
+  }
+  std::string node_of_db_after_an_absence_of_n1() const {
+    cluster.put_in_standby("n1");
+    cluster.run("./happen -S && ./crm_attribute --node n1 --name standby --delete && ./happen -S");
+    return cluster.node_of("db");
+  }
+};
+
+TEST_F(RuleWithAddress, MovesNoPartnerOnceItIsBroken) {
+  EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
+  EXPECT_EQ(node_of_db_after_an_absence_of_n1(), "n2");
+}
+
+TEST_F(RuleWithAddress, ThatAnEarlierVersionHasStoredIsCorrected) {
+  cluster.add("", R"(<rsc_colocation id="xvm-rule-x" rsc="web-rs" with-rsc="db" score="-20"/>)");
+  pugi::xml_document cib;
+  ASSERT_TRUE(cib.load_string(cluster.run("cat cib").c_str()));
+  const pugi::xml_node configuration = cib.child("cib").child("configuration");
+  const auto warns = [&] {
+    return std::ranges::any_of(pacemaker::review_cluster(configuration), [](const auto& one) {
+      return one.text.find("can move or reboot db") != std::string::npos;
+    });
+  };
+  EXPECT_TRUE(warns());
+  pacemaker::write_edits(configuration, {.attributes = pacemaker::influence_edits(configuration)});
+  EXPECT_FALSE(warns());
+  EXPECT_TRUE(pacemaker::influence_edits(configuration).empty());
+  EXPECT_EQ(node_of_db_after_an_absence_of_n1(), "n1")
+      << "Pacemaker no longer needs the correction";
+}
+
+TEST_F(RuleOperation, ThatIsAWishLeavesItsNodeAsALastResort) {
+  cluster.add_third_node();
+  cluster.add_guest("db", "n2");
+  EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
+  const auto is_last_resort = [this] {
+    const std::string lost = cib_after_each_loss(cluster.run("cat cib")).at("n1");
+    pugi::xml_document cib;
+    EXPECT_TRUE(cib.load_string(lost.c_str()));
+    return FreeRoom(cib.child("cib").child("configuration"))
+        .is_last_resort("web-rs", "n2", order.crm.schedule(lost, ScheduleDetail::scores));
+  };
+  EXPECT_TRUE(is_last_resort());
+  cluster.prefer("n2", "-5");
+  EXPECT_FALSE(is_last_resort());
 }
 
 TEST_F(RuleOperation, NeedsConsentForARebootAndRefusesAContradiction) {
