@@ -12,3 +12,6 @@ add_test(NAME cockpit.page COMMAND node ${CMAKE_CURRENT_SOURCE_DIR}/tests/page_t
 xvm_lab_test(lab.cockpit TIMEOUT_S 1800
   COMMAND cockpit/tests/cockpit_test.sh
   INPUTS ${xvm_cluster} cockpit/package cockpit/page cockpit/tests LICENSE)
+xvm_lab_test(lab.cockpit.debian13 TIMEOUT_S 2400
+  COMMAND cockpit/tests/cockpit_test.sh --system debian13
+  INPUTS ${xvm_cluster} ci/debian13 ci/install cockpit/package cockpit/page cockpit/tests LICENSE)

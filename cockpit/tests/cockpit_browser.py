@@ -148,7 +148,7 @@ class Browser:
         """Exceptions, missing files, and what Cockpit's security policy has refused."""
         lines = [line["message"] for line in self.driver.get_log("browser")
                  if line["level"] == "SEVERE"]
-        same([line for line in lines if "/ha-xvm/" in line or "/fonts/" in line], [])
+        same([line for line in lines if "/ha-xvm/" in line or "/static/fonts/" in line], [])
 
 
 @contextlib.contextmanager

@@ -4,9 +4,10 @@
 # shellcheck source=ci/cluster/guests.sh
 . ci/cluster/guests.sh
 
-# cockpit_up LAB GUESTS: sets VERSION, COCKPIT_PACKAGE, and what cockpit_browser.py needs to log in.
+# cockpit_up LAB GUESTS [OPTION...]: sets VERSION, COCKPIT_PACKAGE, and what cockpit_browser.py
+# needs to log in.
 cockpit_up() {
-  cluster_up "$1" --guests "$2"
+  cluster_up "$1" --guests "${@:2}"
   VERSION=$(on n1 dpkg-query --show --showformat "\${Version}" sunwscxvm)
   COCKPIT_PACKAGE=$(cockpit/package/pack.sh deb "$VERSION" "$XVM_LAB/cockpit")
   # On the node only: here they would open a port.

@@ -1,14 +1,18 @@
 #!/bin/bash
-# cockpit_test.sh [FOLDER]: the package cockpit-ha-xvm in Debian's Cockpit on a node, in Chromium:
-# with the real cluster, with 500 made-up guests, and through a failover. Screenshots go to FOLDER.
+# cockpit_test.sh [--system NAME] [FOLDER]: the package cockpit-ha-xvm in Debian's Cockpit on a
+# node, in Chromium: with the real cluster, with 500 made-up guests, and through a failover.
+# Screenshots go to FOLDER.
 # Exit codes: 0 good, 1 a check failed, 3 not possible here (with the reason).
 # shellcheck disable=SC2317 # called by check
 set -euo pipefail
-pictures=$(realpath -m "${1:-$(dirname "$0")/../../failures/cockpit}")
+system=()
+[[ ${1:-} != --system ]] || { system=("$1" "$2") && shift 2; }
+name=cockpit${system[1]:+-${system[1]}}
+pictures=$(realpath -m "${1:-$(dirname "$0")/../../failures/$name}")
 cd "$(dirname "$(readlink -f "$0")")/../.."
 # shellcheck source=cockpit/tests/cockpit_lab.sh
 . cockpit/tests/cockpit_lab.sh
-cockpit_up cockpit web
+cockpit_up "$name" web "${system[@]}"
 
 # libvirt allows all but a slash.
 protect_markup() {

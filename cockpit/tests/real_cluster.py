@@ -105,7 +105,10 @@ def a_change_in_a_shell_is_followed(browser: Browser) -> None:
 
 
 def the_nodes_are_rebalanced(browser: Browser) -> None:
-    carry_out(browser, "Rebalance", "the nodes", "")
+    on_node("xvm", "migrate", "web", home_of(MARKUP))
+    agrees_with_xvm(browser)
+    carry_out(browser, "Rebalance", "the nodes", "migrate to n")
+    assert home_of("web") != home_of(MARKUP)
     same(json.loads(on_node("xvm", "rebalance", "--json"))["changed"], False)
 
 
