@@ -62,7 +62,7 @@ is_called_off() {
   grep -q 'the migration was cancelled' "$BASE/switch"
   within "$PATIENCE_S" is_the_same_at "$HOME_NODE"
   fails copies
-  fails xvm "$THIRD" switch "$(resource)" --cancel # there is nothing left
+  xvm "$THIRD" switch "$(resource)" --cancel --json | grep '"changed": *false'
 }
 
 is_left_alone() { lab shell n1 crm_mon -1 | grep -q 'web.*unmanaged'; }

@@ -15,6 +15,16 @@ TEST(HostProblems, IncludeADrainOnlyOnceItIsForgotten) {
               testing::ElementsAre(testing::HasSubstr("xvm undrain n1")));
 }
 
+TEST(HostProblems, IncludeANodeThatIsNotFencedYetAsCritical) {
+  CrmNode node;
+  node.name = "n1";
+  node.unclean = true;
+  const Problems found = problems_of(node, 0, 1);
+  ASSERT_THAT(found, testing::SizeIs(1));
+  EXPECT_EQ(found.front().type, ProblemType::node_unclean);
+  EXPECT_EQ(found.front().severity, ProblemSeverity::critical);
+}
+
 TEST(HostProblems, AreListedOnceForAllGuestsAndAfterGraverOnes) {
   using enum ProblemType;
   const Problems list = in_one_list({{node_offline, "offline", "n2", "web"},

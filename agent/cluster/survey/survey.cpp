@@ -150,16 +150,28 @@ class NodeSight {
 
 using NodeSights = std::map<std::string, std::shared_ptr<NodeSight>>;
 
-ClaimSituation read_claim(const AdminFolder& admin, const records::NodeNames& names,
-                          const std::string& resource) {
+// As for a method, a node that the claim names need not be in the list that this node knows.
+records::NodeNames with_claimed(const Resource& r, const records::NodeNames& known,
+                                const std::string& claim_text) {
+  const auto claim = records::parse_named_claim(claim_text);
+  if (!claim) return known;
+  std::vector<std::string> nodes = r.nodes;
+  (void)add_claimed(nodes, nodes_in(*claim), r.self);
+  const auto names = records::NodeNames::of(names_in_records(nodes, nodes_in(*claim)));
+  return names ? *names : known;
+}
+
+ClaimSituation read_claim(const Resource& r, const records::NodeNames& known) {
   ClaimSituation found;
-  const auto [read, note] = ClaimStore(admin, names, {resource, {}, {}}).read();
+  const AdminFolder admin(r.config.admin, r.name);
+  const NewestClaimFile file = admin.read_newest_claim();
+  const records::NodeNames names = with_claimed(r, known, file.text);
+  const auto [read, note] = ClaimStore(admin, names, {r.name, {}, {}}).read();
   if (read.outcome != StoreOutcome::ok) {
     found.trouble = note;
     return found;
   }
   if (const auto named = records::with_names(read.newest, names)) found.claim = *named;
-  const NewestClaimFile file = admin.read_newest_claim();
   const auto record = records::parse_claim(file.text, file.epoch, names);
   if (record && record->claim == read.newest) {
     found.writer = record->writer;
@@ -251,9 +263,10 @@ void ask(Questions& questions, Asked& asked, const Options& o, NodeSights& sight
   asked.admin = questions.ask(
       in_cluster ? "records of " + r.name : r.config.admin,
       [in_cluster, sight_of, admin = r.config.admin, folder = AdminFolder(r.config.admin, r.name),
-       names = *asked.prepared.names, name = r.name, key, bound_ms]() -> AdminSight {
+       resource = asked.prepared.resource, names = *asked.prepared.names, name = r.name, key,
+       bound_ms]() -> AdminSight {
         const auto until = Clock::now() + std::chrono::milliseconds(bound_ms * 2 / 3);
-        AdminSight sight{.claim = read_claim(folder, names, name),
+        AdminSight sight{.claim = read_claim(*resource, names),
                          .decisions = read_decisions(folder.path()),
                          .lacks = read_lacks(folder.path())};
         read_export(folder, sight);
@@ -489,9 +502,8 @@ Situation collect(Asked& asked, Clock::time_point deadline, const std::string& n
 std::string progress_of_copy(const Options& resource) {
   const Prepared p = prepare_for_reading(resource, CallTime(10'000));
   if (!p.errors.empty()) return {};
-  const auto claim = bounded(500, [r = p.resource, names = *p.names] {
-    return read_claim(AdminFolder(r->config.admin, r->name), names, r->name).claim;
-  });
+  const auto claim =
+      bounded(500, [r = p.resource, names = *p.names] { return read_claim(*r, names).claim; });
   if (!claim) return {};
   const DomainKey key = known_key(p, CallTime(1'000));
   return copy_under_way(*p.resource, key, *claim, Clock::now() + std::chrono::seconds(1));

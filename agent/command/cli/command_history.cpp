@@ -19,10 +19,10 @@
 namespace xvm::agent {
 namespace {
 
-constexpr std::array changing{"protect",   "release", "start",  "stop",     "restart",
-                              "migrate",   "switch",  "drain",  "undrain",  "take-over",
-                              "edit",      "change",  "forget", "shutdown", "maintenance",
-                              "rebalance", "records", "adopt"};
+constexpr std::array changing{"protect",   "release", "start",  "stop",      "restart",
+                              "migrate",   "switch",  "drain",  "undrain",   "take-over",
+                              "edit",      "change",  "forget", "shutdown",  "maintenance",
+                              "rebalance", "records", "adopt",  "reconcile", "certificates"};
 
 // The user who has logged in, also after su or sudo.
 std::string user_name() {
@@ -38,6 +38,9 @@ std::string user_name() {
 // Without such a word, these commands only show.
 bool configures(const std::vector<std::string>& words) {
   return std::any_of(words.begin() + 1, words.end(), [&](const std::string& word) {
+    if (words.front() == "definition")
+      return word.starts_with("--use") || word.starts_with("--accept") ||
+             word.starts_with("--discard");
     if (word.starts_with('-') || *(&word - 1) == "--reason") return false;
     if (words.front() == "set") return word.find('=') != std::string::npos;
     return words.front() == "capacity" ||
@@ -49,7 +52,7 @@ bool configures(const std::vector<std::string>& words) {
 
 bool can_change(const std::string& name) {
   return std::ranges::count(changing, name) != 0 || name == "set" || name == "rule" ||
-         name == "capacity";
+         name == "capacity" || name == "definition";
 }
 
 std::vector<std::string> noted_words(std::vector<std::string> words) {
@@ -65,9 +68,11 @@ std::vector<std::string> noted_words(std::vector<std::string> words) {
     if (word.starts_with("plugin_probe=") || word.starts_with("plugin-probe="))
       word = "plugin_probe=...";
   }
-  for (const char* option : {"--dry-run", "--resume", "--with-host"}) {
+  for (const char* option : {"--dry-run", "--resume", "--with-host", "--serve"}) {
     if (std::ranges::count(words, option) > 0) return {};
   }
+  // Its --ssh may hold a password.
+  if (words.front() == "certificates") words.resize(1);
   return words;
 }
 

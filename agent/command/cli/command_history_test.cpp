@@ -12,6 +12,10 @@ TEST(NotedWords, AreThoseOfAChangeWithoutWhatItRuns) {
               ElementsAre("change", "web"));
   EXPECT_THAT(noted_words({"drain", "n1", "--dry-run"}), ElementsAre());
   EXPECT_THAT(noted_words({"status"}), ElementsAre());
+  EXPECT_THAT(noted_words({"definition", "web", "--show-edit"}), ElementsAre());
+  EXPECT_THAT(noted_words({"definition", "web", "--use-edit"}), testing::SizeIs(3));
+  EXPECT_THAT(noted_words({"certificates", "--ssh", "sshpass -p secret ssh"}),
+              ElementsAre("certificates"));
 }
 
 }  // namespace

@@ -26,7 +26,7 @@ std::vector<std::string> all_commands() {
   return names;
 }
 
-TEST(AllCommands, ThatChangeSomethingHaveADryRunAndJson) {
+TEST(AllCommands, ThatChangeSomethingHaveADryRunJsonAndAReason) {
   const std::set<std::string> only_show{"status", "explain",  "history", "jobs",
                                         "nodes",  "check",    "plan",    "trace",
                                         "report", "template", "console", "follow"};
@@ -35,7 +35,8 @@ TEST(AllCommands, ThatChangeSomethingHaveADryRunAndJson) {
   for (const std::string& name : all_commands()) {
     if (only_show.contains(name) || for_services.contains(name)) continue;
     EXPECT_THAT(run_xvm({name, "--help"}).output,
-                testing::AllOf(testing::HasSubstr("  --dry-run"), testing::HasSubstr("  --json")))
+                testing::AllOf(testing::HasSubstr("  --dry-run"), testing::HasSubstr("  --json"),
+                               testing::HasSubstr("  --reason")))
         << name;
   }
 }

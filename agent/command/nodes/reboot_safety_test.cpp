@@ -74,7 +74,7 @@ TEST_F(RebootSafety, TakesNoSilentHypervisorForEmpty) {
   EXPECT_THAT(obstacles(), testing::SizeIs(1));
 }
 
-TEST_F(RebootSafety, CountsTheNodesIfCorosyncDoesNotTellTheVotes) {
+TEST_F(RebootSafety, IsNotPromisedIfCorosyncDoesNotTellTheVotes) {
   quorum.clear();
   cluster.status.nodes[0].standby = true;
   EXPECT_THAT(obstacles(), testing::SizeIs(1));

@@ -3,6 +3,7 @@
 #include "agent/command/operations/plan_text.hpp"
 #include "agent/guest/history/request.hpp"
 #include "agent/pacemaker/cib_values.hpp"
+#include "agent/pacemaker/guest_flag.hpp"
 #include "model/jobs/guest_request.hpp"
 
 #include <fmt/format.h>
@@ -376,6 +377,11 @@ void ClusterOperation::report(const std::string& resource, std::string problem) 
   outcome.needs_attention = outcome.needs_attention || !problem.empty();
   outcome.resources.push_back(state_of(resource));
   outcome.resources.back().problem = std::move(problem);
+}
+
+void ClusterOperation::warn_if_flagged(const std::string& resource) {
+  if (is_flagged(cib(), resource))
+    outcome.warnings.push_back(fmt::format("{0} needs attention; see xvm status {0}", resource));
 }
 
 void ClusterOperation::report_trouble(const std::string& resource, const std::string& otherwise) {

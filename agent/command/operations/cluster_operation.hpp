@@ -41,6 +41,10 @@ struct OperationOrder {
   std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
     return std::string();
   };
+  // Of these guests, those that their hypervisors show to be off.
+  std::function<ResourceNames(const ResourceNames&)> find_stopped = [](const ResourceNames&) {
+    return ResourceNames();
+  };
   FindStorageLosses find_storage_losses{};
   GuestAccess access = libvirt_access();
 };
@@ -111,6 +115,8 @@ class ClusterOperation {
   void report(const std::string& resource, std::string problem = {});
   // ... with what is known against it, or else with that.
   void report_trouble(const std::string& resource, const std::string& otherwise);
+  // To Pacemaker, a guest that is paused or cut off is running.
+  void warn_if_flagged(const std::string& resource);
 
   Outcome outcome{};
 

@@ -72,6 +72,16 @@ bool probe_again(ClusterOperation& operation, const ResourceNames& guests) {
   return alone.empty() || operation.request(alone, jobs::RequestGoal::probe);
 }
 
+// A dry run has no probe, so Pacemaker still takes these guests for running.
+void plan_starts(ClusterOperation& operation, const ResourceNames& stopped) {
+  std::vector<PlannedAction>& planned = operation.outcome.planned;
+  for (const std::string& resource : stopped) {
+    if (operation.node_of(resource).empty()) continue;
+    std::erase_if(planned, [&](const PlannedAction& a) { return a.resource == resource; });
+    if (!operation.status_of(resource).is_disabled) planned.push_back({resource, "start"});
+  }
+}
+
 std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
                               const OperationOrder& order) {
   const CibSnapshot& s = operation.snapshot();
@@ -181,6 +191,10 @@ std::optional<Outcome> cancel_job(const std::string& resource, const OperationOr
   ClusterOperation operation(order);
   const bool is_cancelled = operation.apply({.command = Command::cancel_migration}, {resource});
   if (operation.submission() != jobs::Submission::queued) return std::nullopt;
+  if (order.is_dry_run && operation.outcome.error.empty()) {
+    operation.outcome.summary =
+        fmt::format("Dry run: the migration of {} would be cancelled.", resource);
+  }
   if (!is_cancelled) return operation.outcome;
   const std::string source = operation.snapshot().name_of(operation.job_of(resource).source);
   if (operation.drain_of(source).node_stops()) {
@@ -233,14 +247,18 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
     if (is_on) facts.unmanaged_guests.insert(guests.begin(), guests.end());
     return reserve_unmanaged(pacemaker::read_capacity(s.cib().child("configuration")), facts);
   });
-  if (!operation.apply({.command = command, .consent = order.consent}, guests))
+  if (!operation.apply({.command = command, .consent = order.consent}, guests)) {
+    if (order.is_dry_run && !is_on && operation.outcome.error.empty())
+      plan_starts(operation, order.find_stopped(guests));
     return operation.outcome;
+  }
   operation.settle(guests);
   for (const std::string& resource : guests) {
     const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));
     operation.report(
         resource,
         is_still_on ? "its group, its node or the cluster is in maintenance or unmanaged" : "");
+    operation.warn_if_flagged(resource);
   }
   if (is_on) {
     operation.outcome.summary =

@@ -91,6 +91,14 @@ TEST_F(GuestOperation, LeavesNothingOfARestartOrOfMaintenance) {
   EXPECT_EQ(cluster.configuration(), before);
 }
 
+TEST_F(GuestOperation, PlansTheStartOfAGuestThatHasDiedInMaintenance) {
+  ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
+  order.is_dry_run = true;
+  EXPECT_TRUE(set_maintenance("web-rs", false, order).planned.empty());
+  order.find_stopped = [](const ResourceNames& guests) { return guests; };
+  EXPECT_THAT(to_text(set_maintenance("web-rs", false, order)), HasSubstr("would start web-rs"));
+}
+
 TEST_F(GuestOperation, DoesNotEndTheMaintenanceOfAnUnfinishedRelease) {
   cluster.add(
       "<primitive id='web-rs'><meta_attributes id='ha-xvm-release.web-rs'>"

@@ -256,7 +256,9 @@ HandEnd adopt(const Options& o, std::int64_t patience_ms, bool is_dry_run) {
     return refuse(why + "; nothing was done");
   }
   const bool is_off = classify(own->seen) == Seen::defined;
-  if (is_dry_run) return dry_run_of(o, is_off ? "save its definition" : "claim it for this node");
+  const records::NamedClaim& claim = s.claim.claim;
+  const bool claims = !is_off && (claim.state != ClaimState::held || claim.owner != own->node);
+  if (is_dry_run) return dry_run_of(o, claims ? "claim it for this node" : "save its definition");
   // A start that finds the guest executing takes it as it is: claim, export, nothing else.
   Options start = o;
   start.adopts = true;

@@ -108,7 +108,11 @@ SwitchEnd call_off(const SwitchOrder& order, bool is_dry_run) {
   const MoveUnderWay move(p, in_seconds(order.timeout_s));
   const std::optional<Claim> claim = move.newest_claim();
   if (!claim) return {.error = "cannot read the claims, so cannot tell whether it is migrating"};
-  if (!claim->is_moving()) return {.error = move.name() + " is not migrating: nothing to cancel"};
+  if (!claim->is_moving()) {
+    return {.exit_code = 0,
+            .output = move.name() + " is not migrating: nothing was changed.\n",
+            .has_changed = false};
+  }
   if (is_dry_run) {
     return {.exit_code = 0,
             .output = fmt::format("Dry run: the migration of {} to {} would be cancelled.\n",

@@ -67,7 +67,10 @@ class CallOff : public RealFolder {
 
 TEST_F(CallOff, TouchesNothingWhereNothingMoves) {
   claim({1, ClaimState::held, n1, NodeId::none, false});
-  EXPECT_THAT(call_off(order).error, HasSubstr("is not migrating"));
+  const SwitchEnd end = call_off(order);
+  EXPECT_THAT(end.output, HasSubstr("is not migrating"));
+  EXPECT_EQ(end.exit_code, 0);
+  EXPECT_FALSE(end.has_changed);
   EXPECT_THAT(cluster->configuration(), ::testing::Not(HasSubstr("is-managed")));
 }
 

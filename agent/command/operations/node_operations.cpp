@@ -279,6 +279,85 @@ std::string end_of_standby(const CrmStatus& before, const std::string& node) {
   return fmt::format("{} was not in standby. In standby: {}.", node, fmt::join(in_standby, ", "));
 }
 
+Outcome undrain_once(const std::string& node, bool guests_stay, const OperationOrder& order,
+                     const AskFitness& ask_fitness, bool& has_met_fault) {
+  ClusterOperation operation(order);
+  // First of all, or this would wait for the drain's migrations.
+  (void)operation.apply({.command = jobs::Command::cancel_drain}, {}, node);
+  const bool was_draining = operation.outcome.has_changed;
+  operation.outcome.error.clear();
+  if (!guests_stay && !order.is_dry_run) {
+    if (std::string absence = await_member(node, order); !absence.empty())
+      return {.error = std::move(absence)};
+    if (!operation.read()) return operation.outcome;
+    if (operation.is_busy_with(unless_slow(operation)))
+      order.tell("waiting for other work in the cluster to end");
+    if (!operation.follow({}, [&] { return !operation.is_busy_with(unless_slow(operation)); }))
+      return operation.outcome;
+  }
+  if (!operation.read()) return operation.outcome;
+  const std::string summary = was_draining ? node + " is no longer being drained."
+                                           : end_of_standby(operation.cluster(), node);
+  if (!order.is_dry_run && operation.cluster().is_member(node)) {
+    (void)order.crm.clear_transient_standby(node);
+    if (!order.does_not_wait) retry_failed_resources(operation, node, order.crm, ask_fitness);
+  }
+  const bool waits =
+      operation.apply({.command = jobs::Command::undrain, .guests_stay = guests_stay}, {}, node);
+  if (!operation.outcome.error.empty()) return operation.outcome;
+  const ResourceNames away = operation.planned_guests();
+  for (const jobs::Resource r : operation.plan().staying) {
+    const std::string resource = operation.snapshot().id_of(r);
+    if (const CibSnapshot& s = operation.snapshot(); s.is_worse_for(r, s.node_called(node))) {
+      has_met_fault = true;
+      operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
+                                                       resource, node,
+                                                       s.faults_of(r, s.node_called(node))));
+      continue;
+    }
+    if (const CibSnapshot& s = operation.snapshot(); s.has_capacity && s.resources[r].can_migrate) {
+      const std::string lack =
+          FreeRoom(s.cib().child("configuration"))
+              .lack_on({node}, resource, s.schedule_of(operation.plan().goal).places_afterwards());
+      operation.outcome.warnings.push_back(fmt::format(
+          "{} stays on {}: {}", resource, operation.node_of(resource),
+          lack.empty()
+              ? fmt::format(
+                    "a rule or another guest is in its way; see xvm migrate {} {} --dry-run",
+                    resource, node)
+              : lack));
+      continue;
+    }
+    operation.outcome.warnings.push_back(
+        fmt::format("{0} stays on {1}, because its return needs a reboot: "
+                    "xvm migrate {0} {2} --allow-reboot",
+                    resource, operation.node_of(resource), node));
+  }
+  if (!waits) return operation.outcome;
+  operation.settle(unless_slow(operation));
+  if (operation.outcome.error.empty())
+    (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
+  const bool is_known = operation.outcome.error.empty() && operation.cluster().is_member(node);
+  const auto faults = is_known ? lasting_faults(node, ask_fitness) : std::vector<std::string>();
+  if (!faults.empty()) {
+    operation.outcome.planned.clear();
+    operation.outcome.summary = summary;
+    operation.outcome.error =
+        fmt::format("{} is NOT fit for guests: {}", node, fmt::join(faults, "; "));
+    return operation.outcome;
+  }
+  for (const std::string& resource : away) {
+    if (operation.node_of(resource) == node) {
+      operation.report(resource);
+    } else {
+      operation.report_trouble(
+          resource, fmt::format("it has not returned; try xvm migrate {} {}", resource, node));
+    }
+  }
+  operation.outcome.summary = summary + (is_known ? " It is fit for guests." : "");
+  return operation.outcome;
+}
+
 }  // namespace
 
 std::string plan_drain(const std::string& node, const DescribeDrain& describe, LeavePlan& plan,
@@ -374,80 +453,17 @@ std::string drain_before_shutdown(const std::string& node, const OperationOrder&
 
 Outcome undrain_node(const std::string& node, bool guests_stay, const OperationOrder& order,
                      const AskFitness& ask_fitness) {
-  ClusterOperation operation(order);
-  // First of all, or this would wait for the drain's migrations.
-  (void)operation.apply({.command = jobs::Command::cancel_drain}, {}, node);
-  const bool was_draining = operation.outcome.has_changed;
-  operation.outcome.error.clear();
-  if (!guests_stay && !order.is_dry_run) {
-    if (std::string absence = await_member(node, order); !absence.empty())
-      return {.error = std::move(absence)};
-    if (!operation.read()) return operation.outcome;
-    if (operation.is_busy_with(unless_slow(operation)))
-      order.tell("waiting for other work in the cluster to end");
-    if (!operation.follow({}, [&] { return !operation.is_busy_with(unless_slow(operation)); }))
-      return operation.outcome;
-  }
-  if (!operation.read()) return operation.outcome;
-  const std::string summary = was_draining ? node + " is no longer being drained."
-                                           : end_of_standby(operation.cluster(), node);
-  if (!order.is_dry_run && operation.cluster().is_member(node)) {
-    (void)order.crm.clear_transient_standby(node);
-    if (!order.does_not_wait) retry_failed_resources(operation, node, order.crm, ask_fitness);
-  }
-  const bool waits =
-      operation.apply({.command = jobs::Command::undrain, .guests_stay = guests_stay}, {}, node);
-  if (!operation.outcome.error.empty()) return operation.outcome;
-  const ResourceNames away = operation.planned_guests();
-  for (const jobs::Resource r : operation.plan().staying) {
-    const std::string resource = operation.snapshot().id_of(r);
-    if (const CibSnapshot& s = operation.snapshot(); s.is_worse_for(r, s.node_called(node))) {
-      operation.outcome.warnings.push_back(fmt::format("{} does not return to {}, where {}",
-                                                       resource, node,
-                                                       s.faults_of(r, s.node_called(node))));
-      continue;
-    }
-    if (const CibSnapshot& s = operation.snapshot(); s.has_capacity && s.resources[r].can_migrate) {
-      const std::string lack =
-          FreeRoom(s.cib().child("configuration"))
-              .lack_on({node}, resource, s.schedule_of(operation.plan().goal).places_afterwards());
-      operation.outcome.warnings.push_back(fmt::format(
-          "{} stays on {}: {}", resource, operation.node_of(resource),
-          lack.empty()
-              ? fmt::format(
-                    "a rule or another guest is in its way; see xvm migrate {} {} --dry-run",
-                    resource, node)
-              : lack));
-      continue;
-    }
-    operation.outcome.warnings.push_back(
-        fmt::format("{0} stays on {1}, because its return needs a reboot: "
-                    "xvm migrate {0} {2} --allow-reboot",
-                    resource, operation.node_of(resource), node));
-  }
-  if (!waits) return operation.outcome;
-  operation.settle(unless_slow(operation));
-  if (operation.outcome.error.empty())
-    (void)operation.follow({}, [&] { return !starts_resources_on(operation, node); });
-  const bool is_known = operation.outcome.error.empty() && operation.cluster().is_member(node);
-  const auto faults = is_known ? lasting_faults(node, ask_fitness) : std::vector<std::string>();
-  if (!faults.empty()) {
-    operation.outcome.planned.clear();
-    operation.outcome.summary = summary;
-    operation.outcome.error =
-        fmt::format("{} is NOT fit for guests: {}", node, fmt::join(faults, "; "));
-    return operation.outcome;
-  }
-  for (const std::string& resource : away) {
-    if (operation.node_of(resource) == node) {
-      operation.report(resource);
-    } else {
-      operation.report_trouble(
-          resource, fmt::format("it has not returned; try xvm migrate {} {}", resource, node));
-    }
-  }
-  operation.outcome.summary = summary + (is_known ? " It is fit for guests." : "");
-  return operation.outcome;
+  bool has_met_fault = false;
+  Outcome first = undrain_once(node, guests_stay, order, ask_fitness, has_met_fault);
+  if (!has_met_fault || !first.error.empty() || order.is_dry_run || order.does_not_wait)
+    return first;
+  // The node has turned out to be fit: its service had not yet seen the repair.
+  Outcome second = undrain_once(node, guests_stay, order, ask_fitness, has_met_fault);
+  second.has_changed |= first.has_changed;
+  second.needs_attention |= first.needs_attention;
+  second.resources.insert(second.resources.begin(), first.resources.begin(), first.resources.end());
+  if (second.error.empty()) second.summary = first.summary;
+  return second;
 }
 
 }  // namespace xvm::agent

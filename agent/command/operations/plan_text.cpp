@@ -1,6 +1,8 @@
 #include "agent/command/operations/plan_text.hpp"
 
 #include "agent/cluster/placement/free_room.hpp"
+#include "agent/pacemaker/rule_members.hpp"
+#include "agent/pacemaker/rules.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -125,6 +127,22 @@ std::vector<PlannedAction> planned_actions(const CibSnapshot& s, const jobs::Cha
     one.is_in_transition = is_in_transition(s, plan, effects, *r);
   }
   return all;
+}
+
+std::vector<std::string> warnings_of_broken_rules(const CibSnapshot& s,
+                                                  const jobs::PlannedChange& plan) {
+  if (plan.is_refused()) return {};
+  const pugi::xml_node configuration = s.cib().child("configuration");
+  const RuleMembers members(configuration);
+  const placement::Places before = s.schedule().places_afterwards();
+  const placement::Places after = s.schedule_of(plan.goal).places_afterwards();
+  std::vector<std::string> texts;
+  for (const placement::Rule& rule : pacemaker::read_rules(configuration)) {
+    if (rule.is_mandatory || !rule.id.starts_with(placement::own_rule_prefix)) continue;
+    if (members.is_met(rule, before) == true && members.is_met(rule, after) == false)
+      texts.push_back(fmt::format("this breaks the rule '{}'", members.describe(rule)));
+  }
+  return texts;
 }
 
 std::string refusal_of(const CibSnapshot& s, const jobs::Change& change,

@@ -316,7 +316,7 @@ Outcome remove_rules(const std::vector<std::string>& ids, const OperationOrder& 
     return {.warnings = warnings, .summary = "There is no such rule: nothing was changed."};
   if (operation.configure([&](const CibSnapshot&) { return Edits{.removed_rules = ids}; }))
     operation.outcome.summary = fmt::format("Removed: {}.", fmt::join(texts, "; "));
-  operation.outcome.warnings = std::move(warnings);
+  std::ranges::move(warnings, std::back_inserter(operation.outcome.warnings));
   return operation.outcome;
 }
 

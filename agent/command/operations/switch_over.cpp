@@ -98,6 +98,7 @@ std::string refusal_of_target(const SwitchOrder& order, const Prepared& p) {
 bool submit_move(ClusterOperation& operation, const SwitchOrder& order, const Prepared& p) {
   auto obstacle = std::async(std::launch::async, obstacle_on_target, p, order.target).share();
   const auto review = [&]() -> std::string {
+    operation.outcome.warnings = warnings_of_broken_rules(operation.snapshot(), operation.plan());
     // A node in standby has no storage mounted. The migration is refused for the standby itself.
     if (operation.plan().is_refused() || obstacle.get().empty()) return {};
     return fmt::format(
@@ -245,7 +246,7 @@ SwitchEnd judge_move(const SwitchOrder& order, const Prepared& p, const std::str
 SwitchEnd with_constraint_note(SwitchEnd end, const std::string& resource, bool has_constraint) {
   if (!has_constraint || !end.error.empty()) return end;
   end.output += fmt::format(
-      "{0} prefers another node, so a constraint keeps it here; to let it return: "
+      "{0} prefers another node, so a constraint keeps it where it is now; to let it return: "
       "xvm rule remove cli-prefer-{0}\n",
       resource);
   return end;
@@ -263,10 +264,12 @@ SwitchEnd follow_migration(ClusterOperation& operation, const SwitchOrder& order
     return {.error =
                 "the migration was aborted: " + refusal_of(jobs::Refusal::unmanaged, resource, "")};
   if (!s.is_open(s.node_called(order.target)) && operation.node_of(resource) != order.target) {
-    return {.error =
-                fmt::format("{0} is not on {1}, which went offline, into standby or was drained "
-                            "meanwhile; see xvm status {0}",
-                            resource, order.target)};
+    const jobs::Node target = s.node_called(order.target);
+    return {.error = fmt::format("{0} is not on {1}, which {2} meanwhile; see xvm status {0}",
+                                 resource, order.target,
+                                 !s.is_member(target)    ? "went offline"
+                                 : s.is_draining(target) ? "was drained"
+                                                         : "went into standby or maintenance")};
   }
   const CrmResource* guest = operation.cluster().resource(resource);
   return with_constraint_note(
@@ -288,7 +291,10 @@ SwitchEnd switch_by_pacemaker(const SwitchOrder& order, const Prepared& p) {
             .has_changed = false};
   }
   SwitchEnd end = follow_migration(operation, order, p, reboots);
-  if (end.error.empty()) end.planned = operation.outcome.planned;
+  if (!end.error.empty()) return end;
+  operation.warn_if_flagged(order.common.resource);
+  end.planned = operation.outcome.planned;
+  end.warnings = operation.outcome.warnings;
   return end;
 }
 

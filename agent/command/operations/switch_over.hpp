@@ -37,7 +37,8 @@ struct SwitchEnd {
   std::string output{};  // what it said
   std::string error{};   // one line: it is not there
   std::vector<PlannedAction> planned{};
-  bool has_changed = true;  // unless there is an error
+  bool has_changed = true;              // unless there is an error
+  std::vector<std::string> warnings{};  // that leave the exit code alone
 };
 
 struct Prepared;

@@ -10,6 +10,7 @@
 #include "agent/command/operations/switch_over.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
+#include <algorithm>
 #include <cstdio>
 
 namespace xvm::agent {
@@ -30,7 +31,12 @@ Outcome outcome_of(const SwitchOrder& order, const MigrateRequest& request, cons
                   .needs_attention = end.exit_code != all_is_well};
   if (end.error.empty() && !request.cancels)
     outcome.resources.push_back({order.common.resource, "running", order.target});
-  if (!end.output.empty()) outcome.warnings.push_back(end.output.substr(0, end.output.size() - 1));
+  std::string said = end.output.substr(0, end.output.size() - 1);
+  if (request.cancels) {
+    outcome.summary = std::move(said);
+  } else if (!said.empty()) {
+    outcome.warnings.push_back(std::move(said));
+  }
   return outcome;
 }
 
@@ -63,12 +69,16 @@ int migrate_or_cancel(MigrateRequest& request) {
   const OperationRequest operation{.locations = order.common, .as_json = request.as_json};
   SwitchEnd end = request.cancels ? cancel(order, request.is_dry_run) : switch_over(order);
   Outcome outcome = outcome_of(order, request, end);
-  if (request.as_json) return report(operation, std::move(outcome));
+  if (request.as_json) {
+    std::ranges::copy(end.warnings, std::back_inserter(outcome.warnings));
+    return report(operation, std::move(outcome));
+  }
   const std::size_t told = outcome.warnings.size();
   add_power_cuts(order.common.state_folder, operation.began_ms, outcome);
   end_progress();
   if (!request.cancels && end.exit_code == all_is_well && end.error.empty() && end.output.empty())
     end.output = order.common.resource + " is on " + order.target + "\n";
+  for (const std::string& warning : end.warnings) end.output += "warning: " + warning + "\n";
   for (std::size_t i = told; i < outcome.warnings.size(); ++i) {
     end.output += "warning: " + outcome.warnings[i] + "\n";
     end.exit_code = somebody_should_look;

@@ -11,6 +11,7 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <cstdio>
 
 namespace xvm::agent {
@@ -19,6 +20,24 @@ namespace {
 Situation situation_of(Options o, const std::string& resource) {
   o.resource = resource;
   return complete(o).empty() ? survey({o}, 3'000).front() : Situation{};
+}
+
+ResourceNames stopped_among(const Options& locations, const ResourceNames& guests) {
+  std::vector<Options> all;
+  for (const std::string& resource : guests) {
+    Options o = locations;
+    o.resource = resource;
+    if (complete(o).empty()) all.push_back(std::move(o));
+  }
+  ResourceNames stopped;
+  for (const Situation& s : survey(all, 3'000)) {
+    const auto is_off = [&s](const NodeSituation& n) {
+      const bool has_claim = s.claim.claim.owner == n.node;
+      return has_claim ? proves_inactive(classify(n.seen)) : !is_active(classify(n.seen));
+    };
+    if (s.errors.empty() && std::ranges::all_of(s.nodes, is_off)) stopped.push_back(s.resource);
+  }
+  return stopped;
 }
 
 }  // namespace
@@ -59,6 +78,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
     return without_numbers(
         fmt::format("{}", fmt::join(texts_of(situation_of(locations, resource).findings), "; ")));
   };
+  request.order.find_stopped = std::bind_front(stopped_among, locations);
   request.order.find_storage_losses = storage_loss_finder(locations.state_folder);
   if (request.as_json) return {};
   request.order.tell = [](const std::string& line) {

@@ -147,6 +147,14 @@ struct HostQuestions {
     });
   }
 
+  HostFindings await_findings() {
+    if (!findings.valid()) return {};
+    const ClusterProblem silence{
+        ProblemType::node_unreachable,
+        "the state of the hosts could not be read in time; see crm_mon -1"};
+    return answer_by(findings, in_seconds(10)).value_or(HostFindings{.problems = {silence}});
+  }
+
   std::future<HostFindings> findings;
   std::future<std::optional<NodeList>> nodes;
   std::future<bool> imbalance;
@@ -180,7 +188,7 @@ int show_status(const StatusRequest& request) {
     for (std::string& mistake : parameter_mistakes(s.resource))
       s.findings.push_back({ProblemType::definition, std::move(mistake), "", s.resource});
   }
-  const HostFindings hosts = answer_or_none(questions.findings, 2);
+  const HostFindings hosts = questions.await_findings();
   ClusterSummary cluster = summarise(all, hosts.status, hosts.problems);
   if (request.as_metrics) {
     const std::optional<NodeList> nodes = answer_or_none(questions.nodes, 30);
