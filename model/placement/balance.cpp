@@ -1,13 +1,14 @@
 #include "model/placement/balance.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <tuple>
 
 namespace xvm::placement {
 namespace {
 
 // A local search. Each step lowers the number of broken rules, or keeps it and lowers the sum of
-// the nodes' squared loads, so it ends.
+// the nodes' squared loads, so it ends. A bounded search then looks for a shorter plan.
 class Balancer {
  public:
   explicit Balancer(const BalanceFacts& facts) {
@@ -26,11 +27,13 @@ class Balancer {
   Moves plan() {
     while (const std::optional<Step> step = best_step()) place(*step->guest, step->to);
     leave_out_needless_moves();
-    Moves moves;
-    for (const auto& [name, guest] : guests_) {
-      if (guest.at != guest.home) moves[name] = hosts_[guest.at].name;
+    const Moves found = moves();
+    const Quality goal{broken_rules(), std::max(deviation(), balance_tolerance)};
+    for (auto& [name, guest] : guests_) place(guest, guest.home);
+    for (std::size_t count = 1; count < found.size(); ++count) {
+      if (reaches(goal, count, guests_.begin())) return moves();
     }
-    return moves;
+    return found;
   }
 
  private:
@@ -61,6 +64,19 @@ class Balancer {
     int mended = 0;
     double gain = 0;
   };
+
+  struct Quality {
+    std::size_t broken_rules = 0;
+    double deviation = 0;
+  };
+
+  Moves moves() const {
+    Moves all;
+    for (const auto& [name, guest] : guests_) {
+      if (guest.at != guest.home) all[name] = hosts_[guest.at].name;
+    }
+    return all;
+  }
 
   template <class Names>
   std::vector<std::size_t> positions_of(const Names& names) const {
@@ -184,9 +200,44 @@ class Balancer {
     }
   }
 
+  std::size_t broken_rules() const {
+    std::size_t count = 0;
+    for (const auto& [name, guest] : guests_) {
+      for (const Condition& c : guest.conditions) count += is_met(c, guest.at) ? 0U : 1U;
+    }
+    return count;
+  }
+
+  // Of the node that is furthest from its share.
+  double deviation() const {
+    double most = 0;
+    for (const Host& n : hosts_)
+      most = std::max(most, std::abs(n.used / (mean_load_ * n.memory) - 1));
+    return most;
+  }
+
+  // Tries all ways to move that many of the guests from `first` on, and keeps one that is as good.
+  bool reaches(const Quality& goal, std::size_t count,
+               std::map<std::string, Guest>::iterator first) {
+    if (count == 0)
+      return deviation() <= goal.deviation && broken_rules() <= goal.broken_rules && !best_step();
+    for (auto one = first; one != guests_.end() && trials_left_ > 0; ++one) {
+      Guest& guest = one->second;
+      for (const std::size_t to : guest.targets) {
+        if (to == guest.home || !step_to(guest, to)) continue;
+        --trials_left_;
+        place(guest, to);
+        if (reaches(goal, count - 1, std::next(one))) return true;
+        place(guest, guest.home);
+      }
+    }
+    return false;
+  }
+
   std::vector<Host> hosts_;
   std::map<std::string, Guest> guests_;
   double mean_load_ = 0;
+  int trials_left_ = 100'000;  // enough for all plans of ten guests on three nodes
 };
 
 }  // namespace

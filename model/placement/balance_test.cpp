@@ -51,6 +51,16 @@ TEST_F(Balance, MovesOneLargeGuestRatherThanManySmallOnes) {
   EXPECT_THAT(rebalance(), ElementsAre(Pair("large", "n2")));
 }
 
+TEST_F(Balance, FindsAShorterPlanThanTheBestStepEachTimeGives) {
+  add_nodes(2);
+  add("vm0", "n2", 2'048);
+  add("vm1", "n1");
+  add("vm2", "n1");
+  add("vm3", "n1", 3'072);
+  add("vm4", "n1", 7'168);
+  EXPECT_THAT(rebalance(), ElementsAre(Pair("vm0", "n1"), Pair("vm4", "n2")));
+}
+
 TEST_F(Balance, GoesByTheSizeOfEachNodeAndCountsUnprotectedGuests) {
   add_nodes(2);
   facts.reports["n2"].total *= 3;

@@ -84,6 +84,7 @@ xvm_lab_test(pacemaker.settings.debian13 TIMEOUT_S 2400
   INPUTS ${xvm_cluster} ci/debian13 ci/install ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(sick_hosts 2400 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(unwritable_state 1500 ci/tests/pacemaker/two_node_steps.sh)
+xvm_pacemaker_script_test(repeated_commands 1500 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(remote_acl 1200 ci/tests/pacemaker/two_node_steps.sh)
 xvm_pacemaker_script_test(live_cib 1800 ci/tests/pacemaker/two_node_steps.sh tests/agent_crm_test)
 xvm_lab_test(pacemaker.live_cib.debian13 TIMEOUT_S 2400
