@@ -92,8 +92,9 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
   for (const placement::Rule& rule : edits.added_rules)
     write_rule(constraints, rule, edits.outweighs_stickiness);
   if (!edits.added_rules.empty() && !edits.outweighs_stickiness) {
-    for (const placement::Attribute& a : influence_edits(configuration))
-      write_influence(constraints, a);
+    for (const placement::Attribute& a : influence_edits(configuration, {})) {
+      if (!a.value.empty()) write_influence(constraints, a);
+    }
   }
   if (edits.attributes.empty()) return;
   std::map<std::string_view, pugi::xml_node> resources;

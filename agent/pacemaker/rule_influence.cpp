@@ -20,7 +20,8 @@ struct OptionalColocation {
   bool may_have_influence = true;
 };
 
-std::vector<OptionalColocation> optional_colocations(pugi::xml_node configuration) {
+std::vector<OptionalColocation> optional_colocations(pugi::xml_node configuration,
+                                                     const placement::Places& places) {
   std::map<std::string, bool> influences;
   for (const pugi::xml_node one : configuration.child("constraints").children("rsc_colocation")) {
     if (std::abs(parse_score(one.attribute("score").value())) < infinite_score)
@@ -40,7 +41,8 @@ std::vector<OptionalColocation> optional_colocations(pugi::xml_node configuratio
     if (!influences.contains(rule.id)) continue;
     const bool has_followers = std::ranges::any_of(
         members.expand(rule), [&](const auto& one) { return followed.contains(one.resource); });
-    all.push_back({rule, influences.at(rule.id), may_have_influence(rule, has_followers)});
+    all.push_back({rule, influences.at(rule.id),
+                   may_have_influence(rule, has_followers, members.is_met(rule, places) == false)});
   }
   return all;
 }
@@ -55,16 +57,17 @@ bool has_influence_in_schema(pugi::xml_node configuration) {
 
 std::vector<placement::Rule> rules_that_move_partners(pugi::xml_node configuration) {
   std::vector<placement::Rule> rules;
-  for (OptionalColocation& one : optional_colocations(configuration)) {
+  for (OptionalColocation& one : optional_colocations(configuration, {})) {
     if (one.has_influence && !one.may_have_influence) rules.push_back(std::move(one.rule));
   }
   return rules;
 }
 
-std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration) {
+std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration,
+                                                  const placement::Places& places) {
   std::vector<placement::Attribute> edits;
   if (!has_influence_in_schema(configuration)) return edits;
-  for (const OptionalColocation& one : optional_colocations(configuration)) {
+  for (const OptionalColocation& one : optional_colocations(configuration, places)) {
     if (!one.rule.is_own_colocation() || one.has_influence == one.may_have_influence) continue;
     edits.push_back({placement::Section::influence, one.rule.id, "influence",
                      one.may_have_influence ? "" : "false"});

@@ -15,6 +15,7 @@ bool has_influence_in_schema(pugi::xml_node configuration);
 std::vector<placement::Rule> rules_that_move_partners(pugi::xml_node configuration);
 
 // For the rules of `xvm rule`. None if the schema lacks the attribute.
-std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration);
+std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration,
+                                                  const placement::Places& places);
 
 }  // namespace xvm::agent::pacemaker

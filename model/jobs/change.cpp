@@ -300,11 +300,16 @@ class ChangePlanner {
     // The edits keep or free the room of these guests. The service frees it, once none is held.
     p_.goal.edits = change_.edits;
     if (is_on) p_.next = p_.goal;
-    if (is_on || change_.edits.attributes.empty()) return;
+    if (is_on || (change_.edits.attributes.empty() && change_.moved_to.empty())) return;
     for (const Resource r : p_.guests) {
       if (is_ours(s_.resources[r].hold)) forecast_release(r, 0);
     }
-    ask_consent(s_.forecast(p_.goal));
+    // Pacemaker already reacts to the probe, which finds them while they are unmanaged.
+    Configuration probed = s_.configuration;
+    for (const auto& [r, n] : change_.moved_to)
+      probed.resources[r].released_on = p_.goal.resources[r].released_on = n;
+    ask_consent(s_.forecast(probed));
+    if (p_.without_consent.empty()) ask_consent(s_.forecast(p_.goal));
   }
 
   // Returns the plan; none while the change has to wait.
@@ -540,7 +545,9 @@ bool repeats(Configuration next, const Configuration& present) {
 }  // namespace
 
 PlannedChange plan_change(const Snapshot& s, const Change& change) {
-  return ChangePlanner(s, change).plan();
+  PlannedChange plan = ChangePlanner(s, change).plan();
+  plan.is_repeated = repeats(plan.next, s.configuration);
+  return plan;
 }
 
 bool may_retry_on(const Snapshot& s, const std::vector<Resource>& failed, Node n) {
@@ -560,7 +567,7 @@ bool needs_controller(const Change& change, const PlannedChange& plan) {
 std::vector<Resource> requested_guests(const Snapshot& s, const Change& change,
                                        const PlannedChange& plan) {
   // A start may only have to clear fail counts.
-  const bool is_repeated = change.command != Command::start && repeats(plan.next, s.configuration);
+  const bool is_repeated = change.command != Command::start && plan.is_repeated;
   if (change.command == Command::cancel_migration || is_repeated) return {};
   const Plan effects = s.forecast(plan.goal);
   const bool is_maintenance =

@@ -7,6 +7,7 @@
 
 #include "model/jobs/submission.hpp"
 
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -37,6 +38,8 @@ struct Change {
   bool is_forced = false;  // a guest is destroyed; maintenance takes the place of is-managed=false
   bool guests_stay = false;  // of an undrain
   placement::Edits edits{};
+  // At the end of a maintenance: the guests that a person has moved, which no probe has found yet.
+  std::map<Resource, Node> moved_to{};
 
   // A host or the whole cluster goes down, so a refusal would save no guest.
   bool is_for_power_off() const {
@@ -66,6 +69,7 @@ struct PlannedChange {
   Submission submission = Submission::by_pacemaker;
   std::vector<Resource> guests{};   // that the command is about
   std::vector<Resource> staying{};  // after an undrain, for a reboot or a fault of that node
+  bool is_repeated = false;         // `next` only gives the same requests new numbers
 
   // With any of these, `next` changes nothing.
   Refusal refusal = Refusal::none;

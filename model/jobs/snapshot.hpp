@@ -38,7 +38,7 @@ struct ResourceSettings {
   bool was_stopped_with_all = false;
   Node stopped_on = no_node;
 
-  // Only in a forecast: our hold has ended, and Pacemaker has found the guest there.
+  // Only in a forecast: any hold of ours has ended, and Pacemaker has found the guest there.
   Node released_on = no_node;
   Node retried_on = no_node;  // the same: its failed start there is forgotten
 

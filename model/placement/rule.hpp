@@ -48,8 +48,9 @@ inline constexpr int node_score = 10;
 // Pacemaker considers a rule when it places the partner too, unless the rule has no *influence*.
 // But it then adds the whole stickiness of whatever must run with the rule's resource, such as an
 // address, and that outweighs the partner's own: it would be moved, even by a reboot.
-inline bool may_have_influence(const Rule& rule, bool has_followers) {
-  return rule.is_mandatory || !has_followers;
+// A rule that is broken would do that the moment that somebody adds such a follower.
+inline bool may_have_influence(const Rule& rule, bool has_followers, bool is_broken) {
+  return rule.is_mandatory || (!has_followers && !is_broken);
 }
 
 // By resource, the nodes where it is active.

@@ -45,7 +45,7 @@ jobs::CapacityView capacity_view(const CibSnapshot& s, const std::vector<NodeVal
     view.facts = memory_facts(s, reports);
     view.corrections = pacemaker::misplaced_options(configuration);
   }
-  std::ranges::move(pacemaker::influence_edits(configuration),
+  std::ranges::move(pacemaker::influence_edits(configuration, s.schedule().status.places()),
                     std::back_inserter(view.corrections));
   if (view.present.settings || s.text().find(pacemaker::derived_priority_mark) != std::string::npos)
     view.ranks = pacemaker::read_ranks(configuration);

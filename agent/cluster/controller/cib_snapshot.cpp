@@ -391,7 +391,7 @@ void CibSnapshot::write_resource(pugi::xml_node copy, jobs::Resource r,
   const bool ran_nowhere = next.was_stopped_with_all && next.stopped_on == jobs::no_node;
   set(stopped_on, ran_nowhere ? "(none)" : name_of(next.stopped_on));
   if (next.released_on != jobs::no_node) {
-    if (resources[r].is_failed || node_of(r) == jobs::no_node)
+    if (resources[r].is_failed || node_of(r) != next.released_on)
       pacemaker::erase_failures(copy, id, name_of(next.released_on));
     pacemaker::lift_hold_in_place(element);
   }

@@ -184,9 +184,9 @@ void report_held_claim(const Situation& s, Problems& found) {
   if (node != nullptr && is_active_here(*node)) return;
   if (node != nullptr && !node->is_asked && node->online != false && running.empty()) return;
   if (!running.empty()) {
-    found.push_back({stale_record,
-                     fmt::format("it runs on {}, but {} has the claim: run xvm reconcile {} on {}",
-                                 list(running), owner, s.resource, running.front())});
+    found.push_back(
+        {stale_record, fmt::format("it runs on {}, but {} has the claim: run xvm adopt {} on {}",
+                                   list(running), owner, s.resource, running.front())});
   } else if (std::ranges::any_of(s.nodes, &NodeSituation::is_unclean) ||
              (node != nullptr && is_proven_down(s, *node))) {
     return;  // other problems say more, and a newer claim may be lost with its node

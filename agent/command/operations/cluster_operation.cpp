@@ -73,6 +73,12 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
     if (!edits) return edits.error();
     change.edits = std::move(*edits);
   }
+  for (const auto& [guest, found_on] : locations_) {
+    const auto r = s.find(guest);
+    const jobs::Node n = s.node_called(found_on);
+    if (r && n != jobs::no_node && s.resources[*r].nodes != 0 && s.node_of(*r) != n)
+      change.moved_to[*r] = n;
+  }
   if (change.command == jobs::Command::rebalance) controller_.read_balance_facts();
   plan_ = plan_change(s, change);
   planned_guests_.clear();
@@ -119,7 +125,7 @@ bool ClusterOperation::apply(const jobs::Change& change, const ResourceNames& gu
     if (order_.is_dry_run) return {};
     may_stand_in_ = true;
     NextCib next = snapshot().change_to(plan_.next);
-    writes |= !next.configuration.empty();
+    writes |= !next.configuration.empty() && !plan_.is_repeated;
     if (plan_.submission != jobs::Submission::later) return next;
     last_write = in_seconds(60);
     if (has_passed(is_slow_from) && !std::exchange(has_told, true))

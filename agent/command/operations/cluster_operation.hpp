@@ -25,6 +25,7 @@
 namespace xvm::agent {
 
 using ResourceNames = std::vector<std::string>;
+using GuestNodeNames = std::map<std::string, std::string>;  // by resource; empty: it is off
 
 struct OperationOrder {
   CrmClient crm{};
@@ -41,9 +42,9 @@ struct OperationOrder {
   std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
     return std::string();
   };
-  // Of these guests, those that their hypervisors show to be off.
-  std::function<ResourceNames(const ResourceNames&)> find_stopped = [](const ResourceNames&) {
-    return ResourceNames();
+  // Where the hypervisors have these guests. Those of which that is not clear are left out.
+  std::function<GuestNodeNames(const ResourceNames&)> locate = [](const ResourceNames&) {
+    return GuestNodeNames();
   };
   FindStorageLosses find_storage_losses{};
   GuestAccess access = libvirt_access();
@@ -77,6 +78,7 @@ class ClusterOperation {
   bool configure(const Editor& editor, const Review& review = {});
   // For the changes that are applied from now on.
   void set_editor(Editor editor) { editor_ = std::move(editor); }
+  void set_locations(GuestNodeNames locations) { locations_ = std::move(locations); }
   // Of the last apply().
   jobs::Submission submission() const { return plan_.submission; }
   const ResourceNames& planned_guests() const { return planned_guests_; }
@@ -136,6 +138,7 @@ class ClusterOperation {
   // Not before the command has planned: it may overrule what an earlier one has left.
   bool may_stand_in_ = false;
   Editor editor_;
+  GuestNodeNames locations_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;
   ResourceNames requested_;

@@ -72,14 +72,39 @@ bool probe_again(ClusterOperation& operation, const ResourceNames& guests) {
   return alone.empty() || operation.request(alone, jobs::RequestGoal::probe);
 }
 
-// A dry run has no probe, so Pacemaker still takes these guests for running.
-void plan_starts(ClusterOperation& operation, const ResourceNames& stopped) {
-  std::vector<PlannedAction>& planned = operation.outcome.planned;
-  for (const std::string& resource : stopped) {
-    if (operation.node_of(resource).empty()) continue;
-    std::erase_if(planned, [&](const PlannedAction& a) { return a.resource == resource; });
-    if (!operation.status_of(resource).is_disabled) planned.push_back({resource, "start"});
+bool change_maintenance(ClusterOperation& operation, const ResourceNames& guests, bool is_on,
+                        node::Consent consent) {
+  operation.set_editor([guests, is_on](const CibSnapshot& s) {
+    placement::MemoryFacts facts = memory_facts(s, {});
+    for (const std::string& guest : guests) facts.unmanaged_guests.erase(guest);
+    if (is_on) facts.unmanaged_guests.insert(guests.begin(), guests.end());
+    return reserve_unmanaged(pacemaker::read_capacity(s.cib().child("configuration")), facts);
+  });
+  const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
+  return operation.apply({.command = command, .consent = consent}, guests);
+}
+
+// Pacemaker still takes the guests for running where their maintenance began.
+Outcome plan_end_of_maintenance(const ResourceNames& guests, const GuestNodeNames& locations,
+                                OperationOrder order) {
+  order.is_dry_run = true;
+  ClusterOperation operation(order);
+  operation.set_locations(locations);
+  (void)change_maintenance(operation, guests, false, order.consent);
+  Outcome& outcome = operation.outcome;
+  for (const auto& one : locations) {
+    const std::string& resource = one.first;
+    const std::string known = operation.node_of(resource);
+    if (known.empty() || known == one.second) continue;
+    if (!one.second.empty()) {
+      outcome.warnings.push_back(
+          fmt::format("{} has been moved from {} to {} by hand", resource, known, one.second));
+      continue;
+    }
+    std::erase_if(outcome.planned, [&](const PlannedAction& a) { return a.resource == resource; });
+    if (!operation.status_of(resource).is_disabled) outcome.planned.push_back({resource, "start"});
   }
+  return outcome;
 }
 
 std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
@@ -229,6 +254,20 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
                        "tells what that waits for"};
     }
   }
+  ResourceNames unmonitored = is_on ? ResourceNames{} : guests;
+  std::erase_if(unmonitored,
+                [&](const auto& id) { return !is_left_alone(operation.status_of(id)); });
+  const GuestNodeNames locations =
+      unmonitored.empty() ? GuestNodeNames{} : order.locate(unmonitored);
+  if (!is_on && order.is_dry_run) return plan_end_of_maintenance(guests, locations, order);
+  const auto has_moved = [&](const auto& one) {
+    return !one.second.empty() && one.second != operation.node_of(one.first);
+  };
+  if (std::ranges::any_of(locations, has_moved)) {
+    Outcome plan = plan_end_of_maintenance(guests, locations, order);
+    plan.planned.clear();
+    if (!plan.error.empty()) return plan;
+  }
   if (!order.is_dry_run) {
     if (!is_on && !probe_again(operation, guests)) return operation.outcome;
     for (const std::string& resource : guests) {
@@ -240,18 +279,7 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
                           [&] { return !operation.is_busy_with(guests); }))
       return operation.outcome;
   }
-  const Command command = is_on ? Command::begin_maintenance : Command::end_maintenance;
-  operation.set_editor([&](const CibSnapshot& s) {
-    placement::MemoryFacts facts = memory_facts(s, {});
-    for (const std::string& guest : guests) facts.unmanaged_guests.erase(guest);
-    if (is_on) facts.unmanaged_guests.insert(guests.begin(), guests.end());
-    return reserve_unmanaged(pacemaker::read_capacity(s.cib().child("configuration")), facts);
-  });
-  if (!operation.apply({.command = command, .consent = order.consent}, guests)) {
-    if (order.is_dry_run && !is_on && operation.outcome.error.empty())
-      plan_starts(operation, order.find_stopped(guests));
-    return operation.outcome;
-  }
+  if (!change_maintenance(operation, guests, is_on, order.consent)) return operation.outcome;
   operation.settle(guests);
   for (const std::string& resource : guests) {
     const bool is_still_on = !is_on && is_left_alone(operation.status_of(resource));

@@ -95,8 +95,21 @@ TEST_F(GuestOperation, PlansTheStartOfAGuestThatHasDiedInMaintenance) {
   ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
   order.is_dry_run = true;
   EXPECT_TRUE(set_maintenance("web-rs", false, order).planned.empty());
-  order.find_stopped = [](const ResourceNames& guests) { return guests; };
+  order.locate = [](const ResourceNames&) { return GuestNodeNames{{"web-rs", ""}}; };
   EXPECT_THAT(to_text(set_maintenance("web-rs", false, order)), HasSubstr("would start web-rs"));
+}
+
+TEST_F(GuestOperation, NeedsConsentIfAGuestThatWasMovedInMaintenanceDrivesAnotherAway) {
+  cluster.add_guest("db", "n2");
+  cluster.run("./crm_resource -r db --meta -p allow-migrate -v false");
+  cluster.add("", R"(<rsc_colocation id="c" rsc="db" with-rsc="web-rs" score="-INFINITY"/>)");
+  ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
+  const std::string before = cluster.configuration();
+  order.locate = [](const ResourceNames&) { return GuestNodeNames{{"web-rs", "n2"}}; };
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("would reboot db"));
+  EXPECT_EQ(cluster.configuration(), before);
+  order.is_dry_run = order.consent.reboot = true;
+  EXPECT_THAT(to_text(set_maintenance("web-rs", false, order)), HasSubstr("would move db to n1"));
 }
 
 TEST_F(GuestOperation, DoesNotEndTheMaintenanceOfAnUnfinishedRelease) {

@@ -380,6 +380,17 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   // Amid a migration or its failure, Pacemaker's forecast is a reboot.
   if (!order.is_dry_run && !order.does_not_wait && operation.read())
     operation.settle(unless_slow(operation));
+  if (order.is_dry_run && operation.read()) {
+    for (const std::string& guest : unless_slow(operation)) {
+      const jobs::Job job = operation.job_of(guest);
+      if (!job.migrates() || !operation.has_job_under_way(guest) ||
+          operation.snapshot().name_of(job.target) != node)
+        continue;
+      return {.error = fmt::format("{} is migrating to {}. A drain would wait for that, and only "
+                                   "then has a plan; see xvm jobs",
+                                   guest, node)};
+    }
+  }
   if (!operation.outcome.error.empty()) return operation.outcome;
   LeavePlan plan;
   const auto review = [&]() -> std::string {

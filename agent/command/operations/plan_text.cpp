@@ -138,7 +138,7 @@ std::vector<std::string> warnings_of_broken_rules(const CibSnapshot& s,
   const placement::Places after = s.schedule_of(plan.goal).places_afterwards();
   std::vector<std::string> texts;
   for (const placement::Rule& rule : pacemaker::read_rules(configuration)) {
-    if (rule.is_mandatory || !rule.id.starts_with(placement::own_rule_prefix)) continue;
+    if (rule.is_mandatory) continue;
     if (members.is_met(rule, before) == true && members.is_met(rule, after) == false)
       texts.push_back(fmt::format("this breaks the rule '{}'", members.describe(rule)));
   }

@@ -21,7 +21,7 @@ std::string refusal_of(jobs::Refusal end, const std::string& resource, const std
 std::string unless_known(std::string_view kind, const std::string& name,
                          const std::vector<std::string>& known);
 
-// A warning for each "should" rule of `xvm rule` that is met now, and would no longer be.
+// A warning for each "should" rule that is met now, and would no longer be.
 std::vector<std::string> warnings_of_broken_rules(const CibSnapshot& s,
                                                   const jobs::PlannedChange& plan);
 

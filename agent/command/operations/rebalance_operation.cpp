@@ -64,7 +64,7 @@ bool await_arrivals(ClusterOperation& operation, std::vector<PlannedAction>& mad
     if (is_own && operation.node_of(a.resource) == a.node) {
       operation.report(a.resource);
     } else if (is_own) {
-      operation.report(a.resource, fmt::format("it has not migrated to {}; see xvm history {}",
+      operation.report(a.resource, fmt::format("it was to migrate to {}; see xvm history {}",
                                                a.node, a.resource));
     }
   }
@@ -85,6 +85,12 @@ Outcome rebalance(const OperationOrder& order) {
     if (!goes_on) break;
   }
   if (!outcome.error.empty()) return outcome;
+  if (operation.submission() == jobs::Submission::later) {
+    return {.summary =
+                "Dry run: a rebalance would first wait for the work that is under way, and "
+                "plan then; see xvm jobs."};
+  }
+  if (outcome.needs_attention) outcome.summary = "The rebalance is incomplete; it can be repeated.";
   warn_of_what_remains(operation, order);
   if (!outcome.has_changed && operation.planned_guests().empty())
     outcome.summary = "No live migration would improve the balance: nothing was changed.";

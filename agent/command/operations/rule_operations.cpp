@@ -38,7 +38,11 @@ class RuleEditor {
     Edits edits;
     for (Rule& rule : rules_of(order)) {
       rule.id = id_for(rule);
-      if (std::ranges::count(present_, rule) > 0) continue;
+      const auto is_it = [&](const Rule& old) {
+        return old.id == rule.id && old.is_mandatory == rule.is_mandatory &&
+               old.says_the_same(rule);
+      };
+      if (std::ranges::any_of(present_, is_it)) continue;
       for (const Rule& old : present_) {
         const bool is_whole = std::ranges::count(present_, old.id, &Rule::id) == 1;
         if (old.id != rule.id && !(old.says_the_same(rule) && is_whole)) continue;

@@ -80,11 +80,29 @@ TEST_F(RuleWithAddress, ThatAnEarlierVersionHasStoredIsCorrected) {
     });
   };
   EXPECT_TRUE(warns());
-  pacemaker::write_edits(configuration, {.attributes = pacemaker::influence_edits(configuration)});
+  pacemaker::write_edits(configuration,
+                         {.attributes = pacemaker::influence_edits(configuration, {})});
   EXPECT_FALSE(warns());
-  EXPECT_TRUE(pacemaker::influence_edits(configuration).empty());
+  EXPECT_TRUE(pacemaker::influence_edits(configuration, {}).empty());
   EXPECT_EQ(node_of_db_after_an_absence_of_n1(), "n1")
       << "Pacemaker no longer needs the correction";
+}
+
+TEST_F(RuleOperation, ThatIsAWishHasNoInfluenceWhileItIsBroken) {
+  cluster.add_guest("db", "n2");
+  EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
+  pugi::xml_document document;
+  ASSERT_TRUE(document.load_string(cluster.configuration().c_str()));
+  const pugi::xml_node configuration = document.child("configuration");
+  const placement::Places met{{"web-rs", {"n1"}}, {"db", {"n2"}}};
+  const placement::Places broken{{"web-rs", {"n2"}}, {"db", {"n2"}}};
+  const auto influence_with = [&](const placement::Places& places) {
+    pacemaker::write_edits(configuration,
+                           {.attributes = pacemaker::influence_edits(configuration, places)});
+    return std::string(configuration.select_node("//@influence").attribute().value());
+  };
+  EXPECT_EQ(influence_with(broken), "false");
+  EXPECT_EQ(influence_with(met), "");
 }
 
 TEST_F(RuleOperation, ThatIsAWishLeavesItsNodeAsALastResort) {

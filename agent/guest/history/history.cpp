@@ -247,6 +247,8 @@ class Chronicle {
   // The other nodes' probes find it absent too.
   void take_failure(const HistoryRecord& r, GuestTrack& track) {
     if (!track.runs_on(r.node) || (r.type == EventType::paused && track.is_paused)) return;
+    // It was migrated by hand.
+    if (!track.emulators.empty() && !track.emulators.contains(r.node)) return;
     const bool is_told = r.type == EventType::failed || r.type == EventType::paused;
     constexpr std::uint64_t watchdog_effect_ms = 120'000;
     const bool is_of_watchdog =

@@ -148,6 +148,7 @@ TEST_F(Story, CountsUntilSomebodyStartsThatGuestByHand) {
 TEST_F(Story, TakesAMigrationByHandForNoOutage) {
   web(emulator_began, 100, "n2");
   web(emulator_ended, 103, "n1");
+  web(failed, 200, "n1");
   EXPECT_EQ(history().availability.at(0).downtime_ms, 0);
   web(emulator_ended, 1'001, "n2");
   EXPECT_EQ(history().availability.at(0).downtime_ms, 10'000);

@@ -11,7 +11,6 @@
 #include <fmt/format.h>
 #include <unistd.h>
 
-#include <algorithm>
 #include <cstdio>
 
 namespace xvm::agent {
@@ -22,22 +21,25 @@ Situation situation_of(Options o, const std::string& resource) {
   return complete(o).empty() ? survey({o}, 3'000).front() : Situation{};
 }
 
-ResourceNames stopped_among(const Options& locations, const ResourceNames& guests) {
+GuestNodeNames locate(const Options& locations, const ResourceNames& guests) {
   std::vector<Options> all;
   for (const std::string& resource : guests) {
     Options o = locations;
     o.resource = resource;
     if (complete(o).empty()) all.push_back(std::move(o));
   }
-  ResourceNames stopped;
+  GuestNodeNames nodes;
   for (const Situation& s : survey(all, 3'000)) {
-    const auto is_off = [&s](const NodeSituation& n) {
-      const bool has_claim = s.claim.claim.owner == n.node;
-      return has_claim ? proves_inactive(classify(n.seen)) : !is_active(classify(n.seen));
-    };
-    if (s.errors.empty() && std::ranges::all_of(s.nodes, is_off)) stopped.push_back(s.resource);
+    std::vector<std::string> active;
+    bool is_clear = s.errors.empty();
+    for (const NodeSituation& n : s.nodes) {
+      if (is_active(classify(n.seen))) active.push_back(n.node);
+      if (s.claim.claim.owner == n.node && classify(n.seen) == Seen::unknown) is_clear = false;
+    }
+    if (active.size() == 1) nodes[s.resource] = active.front();
+    if (active.empty() && is_clear) nodes[s.resource] = "";
   }
-  return stopped;
+  return nodes;
 }
 
 }  // namespace
@@ -78,7 +80,7 @@ std::string prepare_operation(OperationRequest& request, ResourceNames& names) {
     return without_numbers(
         fmt::format("{}", fmt::join(texts_of(situation_of(locations, resource).findings), "; ")));
   };
-  request.order.find_stopped = std::bind_front(stopped_among, locations);
+  request.order.locate = std::bind_front(locate, locations);
   request.order.find_storage_losses = storage_loss_finder(locations.state_folder);
   if (request.as_json) return {};
   request.order.tell = [](const std::string& line) {
