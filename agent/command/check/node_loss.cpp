@@ -346,7 +346,8 @@ class LossReview {
         const std::string own = listed(guest, node);
         if (own.empty() || own == place || guest.excluded.contains(own)) continue;
         if (room_.is_last_resort(guest.resource, node, answers_.losses.at(failed))) {
-          std::ranges::stable_partition(guest.nodes, [&](const auto& one) { return one != own; });
+          std::stable_partition(guest.nodes.begin(), guest.nodes.end(),
+                                [&](const auto& one) { return one != own; });
         } else {
           guest.excluded[own] = reason_of_ban(guest, node, answers_.losses.at(failed));
         }

@@ -30,7 +30,9 @@ changes_once() { # ARGUMENT...
 
 protects() {
   local guest
-  for guest in web db; do ci/node domain $guest --disk "$(ci/node disk $guest)" | create $guest; done
+  for guest in web db; do
+    ci/node domain "$guest" --disk "$(ci/node disk "$guest")" | create "$guest"
+  done
   changes_once protect web db --peer-uri 'qemu+tcp://%n/system'
   changes_nothing take-over --from VirtualDomain
 }

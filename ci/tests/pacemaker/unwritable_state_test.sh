@@ -14,7 +14,7 @@ is_kept_on() { runs_on web "$1" && [[ $(boot web) == "$(<"$BASE/boot")" ]]; }
 writes_to() { runs_on web "$1" && on "$1" virsh domblklist web | grep "\.$2\$"; } # NODE SNAPSHOT
 is_reported() { within 90 says 3 "n1: .*$1" n2 status; }
 snapshot() { on n1 virsh snapshot-create-as web "$1" --disk-only && sleep 5; }
-make_read_only() { on n1 mount --bind -o ro $STATE $STATE && is_reported Read-only; }
+make_read_only() { on n1 mount --bind -o ro "$STATE" "$STATE" && is_reported Read-only; }
 drains_live() { # SNAPSHOT
   says 0 'safe to reboot' n2 drain n1
   within 30 is_kept_on n2
@@ -59,13 +59,13 @@ leaves_a_full_node() {
   says 0 . n1 restart --force web
   sleep 5
   remember
-  fails on n1 dd if=/dev/zero of=$STATE/.filler bs=4k status=none
+  fails on n1 dd if=/dev/zero of="$STATE/.filler" bs=4k status=none
   is_reported 'No space'
   snapshot third
   drains_live third
 }
 returns_after_its_repair() {
-  on n1 rm $STATE/.filler
+  on n1 rm "$STATE/.filler"
   within 120 says 0 . n2 undrain n1
   within 60 is_kept_on n1
   writes_to n1 third
