@@ -198,7 +198,7 @@ void draw_jobs(RunOptions& o, Dice& dice) {
   mean_of(o, Fault::pacemaker_stop) = 0;
   if (Dice(o.seed ^ 0x666f7265u).percent(20)) mean_of(o, Fault::forecast_fails) = 200;
   if (Dice(o.seed ^ 0x6261636bU).percent(25)) mean_of(o, Fault::backup) = 300;
-  if (Dice(o.seed ^ 0x72656261U).percent(25)) mean_of(o, Fault::rebalance) = 100;
+  if (Dice(o.seed ^ 0x7266884cU).percent(25)) mean_of(o, Fault::rebalance) = 100;
 }
 
 // Parts of the typical cluster. Each guest has its own, with the one before it.
