@@ -87,10 +87,18 @@ placement::Amounts utilization_at(pugi::xml_node configuration, pugi::xml_node o
 
 void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
   pugi::xml_node constraints = configuration.child("constraints");
+  std::map<std::string, pugi::xml_node> removed;
   for (const std::string& id : edits.removed_rules)
-    constraints.remove_child(constraints.find_child_by_attribute("id", id.c_str()));
-  for (const placement::Rule& rule : edits.added_rules)
+    removed[id] = constraints.find_child_by_attribute("id", id.c_str());
+  for (const placement::Rule& rule : edits.added_rules) {
     write_rule(constraints, rule, edits.outweighs_stickiness);
+    // A rule that replaces itself changes nothing.
+    const pugi::xml_node old = removed[rule.id];
+    if (!old || rule.is_mandatory || edits.outweighs_stickiness) continue;
+    constraints.insert_move_before(constraints.last_child(), old)
+        .append_copy(old.attribute("influence"));
+  }
+  for (const auto& [id, old] : removed) constraints.remove_child(old);
   if (!edits.added_rules.empty() && !edits.outweighs_stickiness) {
     for (const placement::Attribute& a : influence_edits(configuration, {})) {
       if (!a.value.empty()) write_influence(constraints, a);

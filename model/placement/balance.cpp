@@ -27,7 +27,7 @@ class Balancer {
   Moves plan() {
     while (const std::optional<Step> step = best_step()) place(*step->guest, step->to);
     leave_out_needless_moves();
-    const Moves found = moves();
+    Moves found = moves();
     const Quality goal{broken_rules(), std::max(deviation(), balance_tolerance)};
     for (auto& [name, guest] : guests_) place(guest, guest.home);
     for (std::size_t count = 1; count < found.size(); ++count) {

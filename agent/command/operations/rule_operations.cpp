@@ -42,7 +42,9 @@ class RuleEditor {
         return old.id == rule.id && old.is_mandatory == rule.is_mandatory &&
                old.says_the_same(rule);
       };
-      if (std::ranges::any_of(present_, is_it)) continue;
+      // One that is broken is replaced, which moves the guests as a new one does.
+      const bool is_broken = is_met(rule, s_.schedule().status.places()) == false;
+      if (std::ranges::any_of(present_, is_it) && (rule.is_mandatory || !is_broken)) continue;
       for (const Rule& old : present_) {
         const bool is_whole = std::ranges::count(present_, old.id, &Rule::id) == 1;
         if (old.id != rule.id && !(old.says_the_same(rule) && is_whole)) continue;
@@ -286,7 +288,7 @@ Outcome add_rule(const RuleOrder& rule, const OperationOrder& order) {
             .lack_on({one.nodes.begin(), one.nodes.end()}, one.resource, places);
     if (!lack.empty()) outcome.warnings.back() += ": " + lack;
   }
-  if (texts.empty()) {
+  if (texts.empty() || (!order.is_dry_run && !outcome.has_changed)) {
     outcome.summary = "That rule exists already: nothing was changed.";
     return outcome;
   }

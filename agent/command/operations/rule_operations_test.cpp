@@ -88,6 +88,18 @@ TEST_F(RuleWithAddress, ThatAnEarlierVersionHasStoredIsCorrected) {
       << "Pacemaker no longer needs the correction";
 }
 
+TEST_F(RuleOperation, ThatCannotBeMetChangesNothingWhenItIsAddedAgain) {
+  cluster.run("sed -i s/pacemaker-3.0/pacemaker-3.7/ cib");
+  cluster.add_guest("db", "n1");
+  cluster.add("", R"(<rsc_colocation id="xvm-rule-web-rs-apart-db" rsc="web-rs" with-rsc="db"
+                     score="-20" influence="false"/>)");
+  cluster.put_in_standby("n2");
+  const Outcome in_vain = add_rule({RuleKind::apart, {"web-rs", "db"}}, order);
+  EXPECT_EQ(in_vain.error, "");
+  EXPECT_FALSE(in_vain.has_changed);
+  EXPECT_THAT(to_text(in_vain), HasSubstr("is not met now"));
+}
+
 TEST_F(RuleOperation, ThatIsAWishHasNoInfluenceWhileItIsBroken) {
   cluster.add_guest("db", "n2");
   EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
