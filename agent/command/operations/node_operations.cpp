@@ -62,6 +62,18 @@ ResourceNames unless_slow(const ClusterOperation& operation) {
   return guests;
 }
 
+// A guest that a job is taking there. Empty: there is none.
+std::string arriving_on(const ClusterOperation& operation, const std::string& node) {
+  const CibSnapshot& s = operation.snapshot();
+  for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
+    const jobs::Job& job = s.configuration.resources[r].job;
+    if (job.migrates() && !job.is_waiting && job.target == s.node_called(node) &&
+        is_under_way(s, r))
+      return s.id_of(r);
+  }
+  return {};
+}
+
 ResourceNames held_among(const ClusterOperation& operation, ResourceNames resources) {
   std::erase_if(resources, [&](const std::string& resource) {
     return !is_ours(operation.status_of(resource).hold);
@@ -380,20 +392,16 @@ Outcome drain_node(const DrainOrder& drain, const OperationOrder& order) {
   // Amid a migration or its failure, Pacemaker's forecast is a reboot.
   if (!order.is_dry_run && !order.does_not_wait && operation.read())
     operation.settle(unless_slow(operation));
-  if (order.is_dry_run && operation.read()) {
-    for (const std::string& guest : unless_slow(operation)) {
-      const jobs::Job job = operation.job_of(guest);
-      if (!job.migrates() || !operation.has_job_under_way(guest) ||
-          operation.snapshot().name_of(job.target) != node)
-        continue;
-      return {.error = fmt::format("{} is migrating to {}. A drain would wait for that, and only "
-                                   "then has a plan; see xvm jobs",
-                                   guest, node)};
-    }
-  }
   if (!operation.outcome.error.empty()) return operation.outcome;
   LeavePlan plan;
   const auto review = [&]() -> std::string {
+    if (const std::string guest = order.is_dry_run ? arriving_on(operation, node) : "";
+        !guest.empty()) {
+      return fmt::format(
+          "{} is migrating to {}. A drain would wait for that, and only then has a plan; see xvm "
+          "jobs",
+          guest, node);
+    }
     if (!drain.can_describe()) return "cannot predict what happens to that resource";
     if (plan.node.empty() || plan.planned != operation.outcome.planned) {
       if (!plan.node.empty()) order.tell("the cluster has changed: planning again");
