@@ -237,7 +237,7 @@ class Balancer {
   std::vector<Host> hosts_;
   std::map<std::string, Guest> guests_;
   double mean_load_ = 0;
-  int trials_left_ = 100'000;  // enough for all plans of ten guests on three nodes
+  int trials_left_ = 100'000;  // ten guests on three nodes, up to seven migrations
 };
 
 }  // namespace
