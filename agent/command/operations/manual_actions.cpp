@@ -202,6 +202,11 @@ std::string next_step(const Situation& s, const NodeSituation& own) {
   if (s.cluster == "Pacemaker" && s.order == Order::disabled)
     return fmt::format("  its resource is disabled; to keep it running: xvm start {}\n",
                        s.resource);
+  // Unlike a bare refresh, that command asks before Pacemaker reboots another guest for this one.
+  if (s.cluster == "Pacemaker" && s.order == Order::unmanaged && !s.is_held && !s.is_blocked)
+    return fmt::format(
+        "  the cluster does not know yet that it runs here; run: xvm maintenance {} off\n",
+        s.resource);
   const std::string command =
       s.cluster == "Pacemaker"
           ? fmt::format("crm_resource --refresh --resource {} --node {}", s.resource, own.node)
