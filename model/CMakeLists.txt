@@ -101,6 +101,7 @@ xvm_test(model_placement_test
   SOURCES
     placement/balance_test.cpp
     placement/capacity_test.cpp
+    placement/fallback_test.cpp
     placement/overfill_test.cpp
     placement/priority_test.cpp
     placement/rule_test.cpp

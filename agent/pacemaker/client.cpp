@@ -116,6 +116,24 @@ std::string conditional_on_epoch(const std::string& patch) {
   return text.str();
 }
 
+std::string schema_of(const std::string& cib) {
+  constexpr std::string_view name = R"(validate-with=")";
+  const std::size_t found = cib.find(name);
+  if (found > cib.find("<configuration")) return {};
+  const std::size_t value = found + name.size();
+  return cib.substr(value, cib.find('"', value) - value);
+}
+
+// No patch can do that, since it would overwrite the other attributes of the root. The upgrade to
+// the newest schema comes second, because a remote node may not know that one.
+std::string raise_schema(const CrmClient& crm, const std::string& schema) {
+  CommandRun run = crm.cib().run(
+      {"--modify", "--xml-text", fmt::format(R"(<cib validate-with="{}"/>)", schema)});
+  if (!run.succeeded()) run = crm.cib().run({"--upgrade", "--force"});
+  return run.succeeded() ? "the schema of the CIB had to be raised first; try again"
+                         : fmt::format("Pacemaker rejected the schema {}: {}", schema, run.note);
+}
+
 // To compile the schema takes crm_simulate as long as all the rest, and pacemaker-based validates
 // whatever is committed. A CIB of an older generation still needs its schema, to be upgraded.
 std::string without_validation(std::string cib) {
@@ -290,6 +308,8 @@ Schedule CrmClient::schedule_after(const std::string& cib) const {
 
 std::string CrmClient::commit(const std::string& present, const std::string& next) const {
   constexpr int they_differ = 1;
+  if (const std::string schema = schema_of(next); !schema.empty() && schema != schema_of(present))
+    return raise_schema(*this, schema);
   const Descriptor before = text_as_input(present);
   const Descriptor after = text_as_input(next);
   if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";

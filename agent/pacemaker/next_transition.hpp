@@ -1,5 +1,5 @@
 // A broken optional colocation that still has its influence can move its partner, even by a reboot
-// (placement::may_have_influence()). That happens only once the guest and its followers have
+// (model/placement/rule.hpp). That happens only once the guest and its followers have
 // arrived, so the first transition shows nothing of it.
 #pragma once
 

@@ -61,12 +61,6 @@ void write_capacity(pugi::xml_node nodes, const placement::Attribute& a) {
            a.name, a.value);
 }
 
-void write_influence(pugi::xml_node constraints, const placement::Attribute& a) {
-  pugi::xml_node colocation = constraints.find_child_by_attribute("id", a.owner.c_str());
-  colocation.remove_attribute(a.name.c_str());
-  if (!a.value.empty()) set_attribute(colocation, a.name.c_str(), a.value);
-}
-
 void write_fallback(pugi::xml_node constraints, const placement::Attribute& a) {
   const std::string id = placement::fallback_prefix + a.owner;
   pugi::xml_node location = constraints.find_child_by_attribute("id", id.c_str());
@@ -92,18 +86,13 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
     removed[id] = constraints.find_child_by_attribute("id", id.c_str());
   for (const placement::Rule& rule : edits.added_rules) {
     write_rule(constraints, rule, edits.outweighs_stickiness);
+    if (edits.outweighs_stickiness) continue;
+    if (rule.must_lack_influence()) remove_influence(constraints.last_child());
     // A rule that replaces itself changes nothing.
-    const pugi::xml_node old = removed[rule.id];
-    if (!old || rule.is_mandatory || edits.outweighs_stickiness) continue;
-    constraints.insert_move_before(constraints.last_child(), old)
-        .append_copy(old.attribute("influence"));
+    if (const pugi::xml_node old = removed[rule.id]; old && !rule.is_mandatory)
+      constraints.insert_move_before(constraints.last_child(), old);
   }
   for (const auto& [id, old] : removed) constraints.remove_child(old);
-  if (!edits.added_rules.empty() && !edits.outweighs_stickiness) {
-    for (const placement::Attribute& a : influence_edits(configuration, {})) {
-      if (!a.value.empty()) write_influence(constraints, a);
-    }
-  }
   if (edits.attributes.empty()) return;
   std::map<std::string_view, pugi::xml_node> resources;
   for (const pugi::xpath_node& found :
@@ -123,7 +112,9 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
       case Section::timeout: write_timeout(resources[a.owner], a); break;
       case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
       case Section::fallback: write_fallback(constraints, a); break;
-      case Section::influence: write_influence(constraints, a); break;
+      case Section::influence:
+        remove_influence(constraints.find_child_by_attribute("id", a.owner.c_str()));
+        break;
       case Section::option: write_option(configuration, a);
     }
   }

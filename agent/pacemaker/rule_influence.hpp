@@ -1,4 +1,4 @@
-// The attribute `influence` of optional colocations: see placement::may_have_influence().
+// The attribute `influence` of optional colocations: see placement::Rule::must_lack_influence().
 #pragma once
 
 #include "model/placement/edits.hpp"
@@ -14,8 +14,10 @@ bool has_influence_in_schema(pugi::xml_node configuration);
 // Those, also of other tools, that can move their partner from where it runs.
 std::vector<placement::Rule> rules_that_move_partners(pugi::xml_node configuration);
 
-// For the rules of `xvm rule`. None if the schema lacks the attribute.
-std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration,
-                                                  const placement::Places& places);
+// For the rules that an earlier version of `xvm rule` has stored.
+std::vector<placement::Attribute> influence_edits(pugi::xml_node configuration);
+
+// It raises the CIB's schema to the first that has the attribute.
+void remove_influence(pugi::xml_node colocation);
 
 }  // namespace xvm::agent::pacemaker

@@ -300,16 +300,41 @@ class ChangePlanner {
     // The edits keep or free the room of these guests. The service frees it, once none is held.
     p_.goal.edits = change_.edits;
     if (is_on) p_.next = p_.goal;
-    if (is_on || (change_.edits.attributes.empty() && change_.moved_to.empty())) return;
+    if (!is_on) forecast_end_of_maintenance();
+  }
+
+  void forecast_end_of_maintenance() {
+    const auto is_news = [this](Resource r, Node n) { return !has(s_.resources[r].nodes, n); };
+    Configuration probed = s_.configuration;
+    for (const auto& [r, n] : change_.found_on) {
+      if (is_news(r, n)) probed.resources[r].released_on = p_.goal.resources[r].released_on = n;
+    }
+    const bool has_changed = !change_.edits.attributes.empty() || probed != s_.configuration;
+    if (!has_changed && change_.may_be_on.empty()) return;
     for (const Resource r : p_.guests) {
       if (is_ours(s_.resources[r].hold)) forecast_release(r, 0);
     }
-    // Pacemaker already reacts to the probe, which finds them while they are unmanaged.
-    Configuration probed = s_.configuration;
-    for (const auto& [r, n] : change_.moved_to)
-      probed.resources[r].released_on = p_.goal.resources[r].released_on = n;
-    ask_consent(s_.forecast(probed));
-    if (p_.without_consent.empty()) ask_consent(s_.forecast(p_.goal));
+    if (has_changed) ask_consent_to_probe(probed, p_.goal);
+    for (const auto& [r, nodes] : change_.may_be_on) {
+      for (Node n = 0; n < s_.node_count() && p_.without_consent.empty(); ++n) {
+        if (!has(nodes, n) || !is_news(r, n) || !s_.is_member(n)) continue;
+        Configuration found = probed;
+        Configuration goal = p_.goal;
+        found.resources[r].released_on = goal.resources[r].released_on = n;
+        ask_consent_to_probe(found, goal);
+        if (!p_.without_consent.empty()) p_.supposed = {r, n};
+      }
+    }
+  }
+
+  // Pacemaker already reacts to the probe, which finds the guests while they are unmanaged.
+  void ask_consent_to_probe(const Configuration& probed, const Configuration& goal) {
+    for (const Configuration* step : {&probed, &goal}) {
+      ask_consent(s_.forecast(*step));
+      std::erase_if(p_.without_consent,
+                    [this](const GuestShutdown& one) { return is_to_stay_off(one.guest); });
+      if (!p_.without_consent.empty()) return;
+    }
   }
 
   // Returns the plan; none while the change has to wait.

@@ -38,8 +38,9 @@ struct Change {
   bool is_forced = false;  // a guest is destroyed; maintenance takes the place of is-managed=false
   bool guests_stay = false;  // of an undrain
   placement::Edits edits{};
-  // At the end of a maintenance: the guests that a person has moved, which no probe has found yet.
-  std::map<Resource, Node> moved_to{};
+  // At the end of a maintenance, before the probe. A person may have moved or started a guest.
+  std::map<Resource, Node> found_on{};
+  std::map<Resource, Nodes> may_be_on{};  // of one that was not found: the nodes that are silent
 
   // A host or the whole cluster goes down, so a refusal would save no guest.
   bool is_for_power_off() const {
@@ -77,6 +78,7 @@ struct PlannedChange {
   std::optional<Resource> stopped_under{};  // that guest, which is unmanaged
   Node unhealthy_node = no_node;            // the target, if its health is the reason
   std::vector<GuestShutdown> without_consent{};
+  std::optional<std::pair<Resource, Node>> supposed{};  // for those: a case of Change::may_be_on
 
   bool is_refused() const { return refusal != Refusal::none || !without_consent.empty(); }
 };

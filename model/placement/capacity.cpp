@@ -226,7 +226,12 @@ bool is_half_removed(const Capacity& present) {
 }
 
 Edits update_capacity(const Capacity& present, const MemoryFacts& facts) {
-  if (!present.settings) return is_half_removed(present) ? remove_capacity(present) : Edits{};
+  if (is_half_removed(present)) return remove_capacity(present);
+  if (!present.settings) {
+    Capacity next = present;
+    next.fallbacks = choose_fallbacks(present, facts);
+    return differences(present, next);
+  }
   Capacity next = without_movable_pools(present);
   update_needs(next, facts);
   update_all_memory(next, facts);

@@ -1,6 +1,7 @@
 #include "model/placement/fallback.hpp"
 
 #include <algorithm>
+#include <tuple>
 
 namespace xvm::placement {
 namespace {
@@ -26,6 +27,17 @@ bool has_rule_against(const std::string& guest, const std::string& node, const M
   });
 }
 
+// Of the rules without influence whose partner it is.
+std::ptrdiff_t rules_broken_on(const std::string& guest, const std::string& node,
+                               const MemoryFacts& facts) {
+  return std::ranges::count_if(facts.rules, [&](const Rule& rule) {
+    if (rule.partner != guest || !rule.must_lack_influence()) return false;
+    const auto other = facts.places.find(rule.resource);
+    return other != facts.places.end() &&
+           other->second.contains(node) == (rule.kind == RuleKind::apart);
+  });
+}
+
 // By their node, the highest priority first. Those that are off have an empty name for it.
 std::map<std::string, std::vector<std::string>> guests_that_displace(const MemoryFacts& facts) {
   std::map<std::string, std::vector<std::string>> by_home;
@@ -40,19 +52,24 @@ std::map<std::string, std::vector<std::string>> guests_that_displace(const Memor
   return by_home;
 }
 
-}  // namespace
+using Fallbacks = std::map<std::string, std::string>;
+using FreeByNode = std::map<std::string, Amounts>;
 
-std::map<std::string, std::string> choose_fallbacks(const Capacity& capacity,
-                                                    const MemoryFacts& facts) {
-  std::map<std::string, Amounts> free_now;
+FreeByNode free_on_open_nodes(const Capacity& capacity, const MemoryFacts& facts) {
+  FreeByNode all;
   for (const auto& [node, amounts] : capacity.nodes) {
     if (!facts.open_nodes.contains(node)) continue;
-    Amounts& free = free_now[node] = amounts;
+    Amounts& free = all[node] = amounts;
     for (const auto& [pool, used] : used_on(node, capacity, facts.places)) free[pool] -= used;
   }
-  std::map<std::string, std::string> chosen;
+  return all;
+}
+
+Fallbacks fallbacks_for_capacity(const Capacity& capacity, const MemoryFacts& facts,
+                                 const FreeByNode& free_now) {
+  Fallbacks chosen;
   for (const auto& [home, guests] : guests_that_displace(facts)) {
-    std::map<std::string, Amounts> free = free_now;
+    FreeByNode free = free_now;
     free.erase(home);
     Amounts all;
     for (const std::string& guest : guests) {
@@ -70,6 +87,47 @@ std::map<std::string, std::string> choose_fallbacks(const Capacity& capacity,
       for (const auto& [pool, need] : needs) best->second[pool] -= need;
     }
   }
+  return chosen;
+}
+
+void add_fallbacks_of_partners(const Capacity& capacity, const MemoryFacts& facts,
+                               const FreeByNode& free_now, Fallbacks& chosen) {
+  std::set<std::string> partners;
+  for (const Rule& rule : facts.rules) {
+    if (rule.must_lack_influence() && facts.sticky_guests.contains(rule.partner) &&
+        facts.places.contains(rule.partner) && !chosen.contains(rule.partner))
+      partners.insert(rule.partner);
+  }
+  std::map<std::string, std::ptrdiff_t> load;
+  for (const auto& [resource, nodes] : facts.places) {
+    if (facts.priorities.contains(resource)) ++load[*nodes.begin()];
+  }
+  for (const std::string& guest : partners) {
+    const auto present = capacity.fallbacks.find(guest);
+    std::set<std::ptrdiff_t> counts;
+    // Among equals it keeps the present one, or each migration would cause a write.
+    std::set<std::tuple<bool, std::ptrdiff_t, bool, std::ptrdiff_t, std::string>> ranked;
+    for (const auto& [node, free] : free_now) {
+      if (facts.places.at(guest).contains(node)) continue;
+      const std::ptrdiff_t broken = rules_broken_on(guest, node, facts);
+      counts.insert(broken);
+      if (left_after(free, capacity.needs.at(guest)) < 0) continue;
+      const bool is_new = present == capacity.fallbacks.end() || present->second != node;
+      ranked.emplace(has_rule_against(guest, node, facts), broken, is_new, load[node], node);
+    }
+    if (counts.size() < 2 || ranked.empty()) continue;
+    ++load[chosen[guest] = std::get<std::string>(*ranked.begin())];
+  }
+}
+
+}  // namespace
+
+std::map<std::string, std::string> choose_fallbacks(const Capacity& capacity,
+                                                    const MemoryFacts& facts) {
+  const FreeByNode free = free_on_open_nodes(capacity, facts);
+  Fallbacks chosen =
+      capacity.settings ? fallbacks_for_capacity(capacity, facts, free) : Fallbacks{};
+  add_fallbacks_of_partners(capacity, facts, free, chosen);
   return chosen;
 }
 

@@ -1,6 +1,10 @@
-// Pacemaker places a guest as if those of a lower priority were not there. So a failover may stop
-// one of them on a full node while another node has room. Where that can happen, the guest gets
-// the weakest possible preference for the node with the most room, which only breaks that tie.
+// A fallback is the weakest possible preference of a guest for another node. It moves nothing, and
+// only breaks the tie when the guest has to leave, so one that is out of date does no harm.
+// A guest gets one for two reasons:
+// - Pacemaker places a guest as if those of a lower priority were not there. So a failover may stop
+//   one of them on a full node while another node has room.
+// - It is the partner of an optional rule, which Pacemaker ignores when it places that partner
+//   (Rule::must_lack_influence()).
 #pragma once
 
 #include "model/placement/capacity.hpp"

@@ -34,6 +34,11 @@ struct Rule {
   bool is_own_colocation() const {
     return kind < RuleKind::after && id.starts_with(own_rule_prefix);
   }
+  // Pacemaker considers a colocation when it places the partner too, unless it has no *influence*.
+  // But it then adds the whole stickiness of whatever must run with `resource`, such as an address,
+  // and that outweighs the partner's own: it would be moved, even by a reboot. So our optional
+  // colocations never have any, and a fallback (fallback.hpp) guides the partner instead.
+  bool must_lack_influence() const { return is_own_colocation() && !is_mandatory; }
   bool is_about(const std::string& one) const { return resource == one || partner == one; }
   // Whatever their strength.
   bool says_the_same(const Rule& other) const;
@@ -44,14 +49,6 @@ struct Rule {
 // when it has to place the guest, and never moves, reboots or stops one for it.
 inline constexpr int partner_score = 20;
 inline constexpr int node_score = 10;
-
-// Pacemaker considers a rule when it places the partner too, unless the rule has no *influence*.
-// But it then adds the whole stickiness of whatever must run with the rule's resource, such as an
-// address, and that outweighs the partner's own: it would be moved, even by a reboot.
-// A rule that is broken would do that the moment that somebody adds such a follower.
-inline bool may_have_influence(const Rule& rule, bool has_followers, bool is_broken) {
-  return rule.is_mandatory || (!has_followers && !is_broken);
-}
 
 // By resource, the nodes where it is active.
 using Places = std::map<std::string, std::set<std::string>>;

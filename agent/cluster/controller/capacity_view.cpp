@@ -41,11 +41,10 @@ jobs::CapacityView capacity_view(const CibSnapshot& s, const std::vector<NodeVal
   jobs::CapacityView view{.present = pacemaker::read_capacity(configuration),
                           .copies = pacemaker::read_transient_amounts(s.cib(), nodes)};
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) view.names.push_back(s.id_of(r));
-  if (view.present.settings) {
+  if (view.present.settings || configuration.child("constraints").child("rsc_colocation"))
     view.facts = memory_facts(s, reports);
-    view.corrections = pacemaker::misplaced_options(configuration);
-  }
-  std::ranges::move(pacemaker::influence_edits(configuration, s.schedule().status.places()),
+  if (view.present.settings) view.corrections = pacemaker::misplaced_options(configuration);
+  std::ranges::move(pacemaker::influence_edits(configuration),
                     std::back_inserter(view.corrections));
   if (view.present.settings || s.text().find(pacemaker::derived_priority_mark) != std::string::npos)
     view.ranks = pacemaker::read_ranks(configuration);

@@ -73,11 +73,13 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
     if (!edits) return edits.error();
     change.edits = std::move(*edits);
   }
-  for (const auto& [guest, found_on] : locations_) {
+  for (const auto& [guest, location] : locations_) {
     const auto r = s.find(guest);
-    const jobs::Node n = s.node_called(found_on);
-    if (r && n != jobs::no_node && s.resources[*r].nodes != 0 && s.node_of(*r) != n)
-      change.moved_to[*r] = n;
+    if (!r) continue;
+    if (const jobs::Node n = s.node_called(location.node); n != jobs::no_node)
+      change.found_on[*r] = n;
+    for (const std::string& name : location.maybe_on)
+      change.may_be_on[*r] |= jobs::only(s.node_called(name));
   }
   if (change.command == jobs::Command::rebalance) controller_.read_balance_facts();
   plan_ = plan_change(s, change);
@@ -90,6 +92,10 @@ std::string ClusterOperation::make_plan(jobs::Change change, const ResourceNames
   if (!s.error().empty()) return "Pacemaker does not tell what it would do: " + s.error();
   std::string objection = review ? review() : "";
   if (objection.empty()) objection = refusal_of(s, change, plan_);
+  if (const auto& supposed = plan_.supposed) {
+    objection = fmt::format("{} may run on {}, whose libvirt does not rule that out. If so, {}",
+                            s.id_of(supposed->first), s.name_of(supposed->second), objection);
+  }
   if (!objection.empty() || change.is_for_power_off()) return objection;
   const bool takes_consent = change.command != jobs::Command::stop;
   objection = objection_to(storage_losses(plan_.goal),

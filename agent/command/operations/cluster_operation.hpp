@@ -25,7 +25,14 @@
 namespace xvm::agent {
 
 using ResourceNames = std::vector<std::string>;
-using GuestNodeNames = std::map<std::string, std::string>;  // by resource; empty: it is off
+
+// What the hypervisors tell of a guest.
+struct GuestLocation {
+  std::string node{};                // empty: none has it, or several
+  std::set<std::string> maybe_on{};  // if so: those that are silent, or have it
+  bool is_off() const { return node.empty() && maybe_on.empty(); }
+};
+using GuestLocations = std::map<std::string, GuestLocation>;  // by resource
 
 struct OperationOrder {
   CrmClient crm{};
@@ -42,9 +49,9 @@ struct OperationOrder {
   std::function<std::string(const std::string& resource)> diagnose = [](const std::string&) {
     return std::string();
   };
-  // Where the hypervisors have these guests. Those of which that is not clear are left out.
-  std::function<GuestNodeNames(const ResourceNames&)> locate = [](const ResourceNames&) {
-    return GuestNodeNames();
+  // A guest that it leaves out may be anywhere.
+  std::function<GuestLocations(const ResourceNames&)> locate = [](const ResourceNames&) {
+    return GuestLocations();
   };
   FindStorageLosses find_storage_losses{};
   GuestAccess access = libvirt_access();
@@ -78,7 +85,7 @@ class ClusterOperation {
   bool configure(const Editor& editor, const Review& review = {});
   // For the changes that are applied from now on.
   void set_editor(Editor editor) { editor_ = std::move(editor); }
-  void set_locations(GuestNodeNames locations) { locations_ = std::move(locations); }
+  void set_locations(GuestLocations locations) { locations_ = std::move(locations); }
   // Of the last apply().
   jobs::Submission submission() const { return plan_.submission; }
   const ResourceNames& planned_guests() const { return planned_guests_; }
@@ -138,7 +145,7 @@ class ClusterOperation {
   // Not before the command has planned: it may overrule what an earlier one has left.
   bool may_stand_in_ = false;
   Editor editor_;
-  GuestNodeNames locations_;
+  GuestLocations locations_;
   jobs::PlannedChange plan_;
   ResourceNames planned_guests_;
   ResourceNames requested_;

@@ -51,27 +51,6 @@ void report_running(ClusterOperation& operation, const std::string& resource) {
   operation.report_trouble(resource, "Pacemaker does not start it; see xvm check " + resource);
 }
 
-// Nobody has monitored them, so they may have been stopped or moved. False: see the outcome.
-bool probe_again(ClusterOperation& operation, const ResourceNames& guests) {
-  ResourceNames alone;
-  for (const std::string& resource : guests) {
-    const auto guest = operation.snapshot().find(resource);
-    if (!guest || !is_left_alone(operation.status_of(resource))) continue;
-    if (!operation.snapshot().has_followers(*guest)) {
-      alone.push_back(resource);
-      continue;
-    }
-    // No hold replaces an administrator's is-managed=false.
-    if (operation.status_of(resource).hold == node::Hold::foreign)
-      (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, {resource});
-    // One at a time: a follower that is being probed seems stopped, and would not be held.
-    if (!operation.request({resource}, jobs::RequestGoal::probe) ||
-        !operation.follow({}, [&] { return !operation.is_busy_with({resource}); }))
-      return false;
-  }
-  return alone.empty() || operation.request(alone, jobs::RequestGoal::probe);
-}
-
 bool change_maintenance(ClusterOperation& operation, const ResourceNames& guests, bool is_on,
                         node::Consent consent) {
   operation.set_editor([guests, is_on](const CibSnapshot& s) {
@@ -84,8 +63,19 @@ bool change_maintenance(ClusterOperation& operation, const ResourceNames& guests
   return operation.apply({.command = command, .consent = consent}, guests);
 }
 
+// Nobody has monitored them, so they may have been stopped, started or moved.
+GuestLocations locate_unmonitored(const ClusterOperation& operation, ResourceNames guests,
+                                  const OperationOrder& order) {
+  std::erase_if(guests, [&](const auto& id) { return !is_left_alone(operation.status_of(id)); });
+  GuestLocations locations = guests.empty() ? GuestLocations{} : order.locate(guests);
+  const std::vector<std::string> all = operation.cluster().node_names();
+  for (const std::string& guest : guests)
+    locations.try_emplace(guest, GuestLocation{.maybe_on = {all.begin(), all.end()}});
+  return locations;
+}
+
 // Pacemaker still takes the guests for running where their maintenance began.
-Outcome plan_end_of_maintenance(const ResourceNames& guests, const GuestNodeNames& locations,
+Outcome plan_end_of_maintenance(const ResourceNames& guests, const GuestLocations& locations,
                                 OperationOrder order) {
   order.is_dry_run = true;
   ClusterOperation operation(order);
@@ -95,16 +85,63 @@ Outcome plan_end_of_maintenance(const ResourceNames& guests, const GuestNodeName
   for (const auto& one : locations) {
     const std::string& resource = one.first;
     const std::string known = operation.node_of(resource);
-    if (known.empty() || known == one.second) continue;
-    if (!one.second.empty()) {
+    if (known.empty()) continue;
+    if (!one.second.node.empty() && one.second.node != known) {
       outcome.warnings.push_back(
-          fmt::format("{} has been moved from {} to {} by hand", resource, known, one.second));
-      continue;
+          fmt::format("{} has been moved from {} to {} by hand", resource, known, one.second.node));
     }
+    if (!one.second.is_off()) continue;
     std::erase_if(outcome.planned, [&](const PlannedAction& a) { return a.resource == resource; });
     if (!operation.status_of(resource).is_disabled) outcome.planned.push_back({resource, "start"});
   }
   return outcome;
+}
+
+// Pacemaker acts on a probe at once, so what it may find needs consent first.
+bool may_probe(ClusterOperation& operation, const ResourceNames& guests,
+               const GuestLocations& locations, const OperationOrder& order) {
+  const auto is_as_known = [&](const auto& one) {
+    return one.second.is_off() ||
+           (!one.second.node.empty() && one.second.node == operation.node_of(one.first));
+  };
+  if (std::ranges::all_of(locations, is_as_known)) return true;
+  Outcome plan = plan_end_of_maintenance(guests, locations, order);
+  if (plan.error.empty()) return true;
+  operation.outcome.error = std::move(plan.error);
+  operation.outcome.warnings = std::move(plan.warnings);
+  return false;
+}
+
+// False: see the outcome.
+bool probe_again(ClusterOperation& operation, const ResourceNames& guests,
+                 const OperationOrder& order) {
+  GuestLocations locations = locate_unmonitored(operation, guests, order);
+  // One at a time: a follower that is being probed seems stopped, and would not be held.
+  std::vector<ResourceNames> batches;
+  ResourceNames alone;
+  for (const auto& [resource, location] : locations) {
+    const auto guest = operation.snapshot().find(resource);
+    if (!guest) continue;
+    (operation.snapshot().has_followers(*guest) ? batches.emplace_back() : alone)
+        .push_back(resource);
+  }
+  if (!alone.empty()) batches.push_back(alone);
+  for (const ResourceNames& batch : batches) {
+    // The probes before it may have taken long.
+    if (batch != batches.front()) {
+      for (auto& [resource, location] : locate_unmonitored(operation, batch, order))
+        locations[resource] = std::move(location);
+    }
+    if (!may_probe(operation, guests, locations, order)) return false;
+    // No hold replaces an administrator's is-managed=false.
+    if (batch != alone && operation.status_of(batch.front()).hold == node::Hold::foreign)
+      (void)operation.apply({.command = Command::begin_maintenance, .is_forced = true}, batch);
+    if (!operation.request(batch, jobs::RequestGoal::probe) ||
+        (batch != alone && !operation.follow({}, [&] { return !operation.is_busy_with(batch); })))
+      return false;
+    for (const std::string& resource : batch) locations.erase(resource);
+  }
+  return true;
 }
 
 std::string refusal_of_growth(const ClusterOperation& operation, const std::string& resource,
@@ -254,22 +291,10 @@ Outcome set_maintenance(const std::string& named, bool is_on, const OperationOrd
                        "tells what that waits for"};
     }
   }
-  ResourceNames unmonitored = is_on ? ResourceNames{} : guests;
-  std::erase_if(unmonitored,
-                [&](const auto& id) { return !is_left_alone(operation.status_of(id)); });
-  const GuestNodeNames locations =
-      unmonitored.empty() ? GuestNodeNames{} : order.locate(unmonitored);
-  if (!is_on && order.is_dry_run) return plan_end_of_maintenance(guests, locations, order);
-  const auto has_moved = [&](const auto& one) {
-    return !one.second.empty() && one.second != operation.node_of(one.first);
-  };
-  if (std::ranges::any_of(locations, has_moved)) {
-    Outcome plan = plan_end_of_maintenance(guests, locations, order);
-    plan.planned.clear();
-    if (!plan.error.empty()) return plan;
-  }
+  if (!is_on && order.is_dry_run)
+    return plan_end_of_maintenance(guests, locate_unmonitored(operation, guests, order), order);
   if (!order.is_dry_run) {
-    if (!is_on && !probe_again(operation, guests)) return operation.outcome;
+    if (!is_on && !probe_again(operation, guests, order)) return operation.outcome;
     for (const std::string& resource : guests) {
       if (operation.has_job_under_way(resource))
         order.tell(resource + ": waiting for its migration or shutdown; nothing is changed yet");

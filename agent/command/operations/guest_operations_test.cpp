@@ -95,7 +95,7 @@ TEST_F(GuestOperation, PlansTheStartOfAGuestThatHasDiedInMaintenance) {
   ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
   order.is_dry_run = true;
   EXPECT_TRUE(set_maintenance("web-rs", false, order).planned.empty());
-  order.locate = [](const ResourceNames&) { return GuestNodeNames{{"web-rs", ""}}; };
+  order.locate = [](const ResourceNames&) { return GuestLocations{{"web-rs", {}}}; };
   EXPECT_THAT(to_text(set_maintenance("web-rs", false, order)), HasSubstr("would start web-rs"));
 }
 
@@ -105,11 +105,60 @@ TEST_F(GuestOperation, NeedsConsentIfAGuestThatWasMovedInMaintenanceDrivesAnothe
   cluster.add("", R"(<rsc_colocation id="c" rsc="db" with-rsc="web-rs" score="-INFINITY"/>)");
   ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
   const std::string before = cluster.configuration();
-  order.locate = [](const ResourceNames&) { return GuestNodeNames{{"web-rs", "n2"}}; };
+  order.locate = [](const ResourceNames&) { return GuestLocations{{"web-rs", {"n2"}}}; };
   EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("would reboot db"));
   EXPECT_EQ(cluster.configuration(), before);
   order.is_dry_run = order.consent.reboot = true;
   EXPECT_THAT(to_text(set_maintenance("web-rs", false, order)), HasSubstr("would move db to n1"));
+}
+
+TEST_F(GuestOperation, NeedsConsentIfASilentNodeMayHaveAGuestThatDrivesAnotherAway) {
+  cluster.add_guest("db", "n2");
+  cluster.run("./crm_resource -r db --meta -p allow-migrate -v false");
+  ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
+  order.locate = [](const ResourceNames&) {
+    return GuestLocations{{"web-rs", {.maybe_on = {"n2"}}}};
+  };
+  order.is_dry_run = true;
+  EXPECT_EQ(set_maintenance("web-rs", false, order).error, "");
+  order.is_dry_run = false;
+  cluster.add("", R"(<rsc_colocation id="c" rsc="db" with-rsc="web-rs" score="-INFINITY"/>)");
+  const std::string before = cluster.configuration();
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error,
+              testing::AllOf(HasSubstr("web-rs may run on n2"), HasSubstr("would reboot db")));
+  order.locate = [](const ResourceNames&) { return GuestLocations{}; };
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("would reboot db"));
+  EXPECT_EQ(cluster.configuration(), before);
+}
+
+TEST_F(GuestOperation, NeedsConsentIfAGuestThatWasStartedInMaintenanceDrivesAnotherAway) {
+  cluster.add_guest("db", "n2");
+  cluster.run("./crm_resource -r db --meta -p allow-migrate -v false");
+  cluster.run("./crm_resource -r web-rs --meta -p target-role -v Stopped");
+  cluster.add("", R"(<rsc_colocation id="c" rsc="db" with-rsc="web-rs" score="-INFINITY"/>)");
+  ASSERT_TRUE(set_maintenance("web-rs", true, order).has_changed);
+  order.is_dry_run = true;
+  order.locate = [](const ResourceNames&) { return GuestLocations{{"web-rs", {"n1"}}}; };
+  EXPECT_EQ(set_maintenance("web-rs", false, order).error, "");
+  order.locate = [](const ResourceNames&) { return GuestLocations{{"web-rs", {"n2"}}}; };
+  EXPECT_THAT(set_maintenance("web-rs", false, order).error, HasSubstr("would reboot db"));
+}
+
+TEST_F(GuestOperation, NeedsConsentIfAGuestIsMovedWhileAnotherIsProbed) {
+  cluster.add_guest("db", "n2");
+  cluster.add_guest("app", "n1");
+  cluster.run("./crm_resource -r db --meta -p allow-migrate -v false");
+  cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy"/>)",
+              R"(<rsc_colocation id="ip-with" rsc="ip" with-rsc="app" score="INFINITY"/>)"
+              R"(<rsc_colocation id="c" rsc="db" with-rsc="web-rs" score="-INFINITY"/>)");
+  for (const char* guest : {"app", "web-rs"})
+    ASSERT_TRUE(set_maintenance(guest, true, order).has_changed);
+  int looks = 0;
+  order.locate = [&](const ResourceNames&) {
+    return GuestLocations{{"app", {"n1"}}, {"web-rs", {++looks == 1 ? "n1" : "n2"}}};
+  };
+  EXPECT_THAT(set_maintenance("", false, order).error, HasSubstr("would reboot db"));
+  EXPECT_EQ(looks, 2);
 }
 
 TEST_F(GuestOperation, DoesNotEndTheMaintenanceOfAnUnfinishedRelease) {

@@ -50,7 +50,6 @@ TEST_F(RuleOperation, ThatAMigrationBreaksRebootsNoPartnerUnasked) {
 class RuleWithAddress : public OperatedCluster {
  protected:
   RuleWithAddress() {
-    cluster.run("sed -i s/pacemaker-3.0/pacemaker-3.7/ cib");
     cluster.add_guest("db", "n2");
     cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy">
       <meta_attributes id="ip-meta"><nvpair id="ip-sticks" name="resource-stickiness" value="100"/>
@@ -80,10 +79,9 @@ TEST_F(RuleWithAddress, ThatAnEarlierVersionHasStoredIsCorrected) {
     });
   };
   EXPECT_TRUE(warns());
-  pacemaker::write_edits(configuration,
-                         {.attributes = pacemaker::influence_edits(configuration, {})});
+  pacemaker::write_edits(configuration, {.attributes = pacemaker::influence_edits(configuration)});
   EXPECT_FALSE(warns());
-  EXPECT_TRUE(pacemaker::influence_edits(configuration, {}).empty());
+  EXPECT_TRUE(pacemaker::influence_edits(configuration).empty());
   EXPECT_EQ(node_of_db_after_an_absence_of_n1(), "n1")
       << "Pacemaker no longer needs the correction";
 }
@@ -100,21 +98,18 @@ TEST_F(RuleOperation, ThatCannotBeMetChangesNothingWhenItIsAddedAgain) {
   EXPECT_THAT(to_text(in_vain), HasSubstr("is not met now"));
 }
 
-TEST_F(RuleOperation, ThatIsAWishHasNoInfluenceWhileItIsBroken) {
+TEST_F(RuleOperation, ThatIsAWishMovesNoPartnerForAnAddressThatIsAddedLater) {
   cluster.add_guest("db", "n2");
   EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}}, order).error, "");
-  pugi::xml_document document;
-  ASSERT_TRUE(document.load_string(cluster.configuration().c_str()));
-  const pugi::xml_node configuration = document.child("configuration");
-  const placement::Places met{{"web-rs", {"n1"}}, {"db", {"n2"}}};
-  const placement::Places broken{{"web-rs", {"n2"}}, {"db", {"n2"}}};
-  const auto influence_with = [&](const placement::Places& places) {
-    pacemaker::write_edits(configuration,
-                           {.attributes = pacemaker::influence_edits(configuration, places)});
-    return std::string(configuration.select_node("//@influence").attribute().value());
-  };
-  EXPECT_EQ(influence_with(broken), "false");
-  EXPECT_EQ(influence_with(met), "");
+  EXPECT_THAT(cluster.run("cat cib"), HasSubstr(R"(validate-with="pacemaker-3.6")"));
+  cluster.put_in_standby("n1");
+  cluster.run("./happen -S && ./crm_attribute --node n1 --name standby --delete");
+  cluster.add(R"(<primitive id="ip" class="ocf" provider="pacemaker" type="Dummy">
+    <meta_attributes id="ip-meta"><nvpair id="ip-sticks" name="resource-stickiness" value="100"/>
+    </meta_attributes></primitive>)",
+              R"(<rsc_colocation id="ip-with" rsc="ip" with-rsc="web-rs" score="INFINITY"/>)");
+  cluster.run("./happen -S");
+  EXPECT_EQ(cluster.node_of("db"), "n2");
 }
 
 TEST_F(RuleOperation, ThatIsAWishLeavesItsNodeAsALastResort) {

@@ -36,6 +36,7 @@ xvm_lab_test(pacemaker.jobs.debian13 TIMEOUT_S 3000
   COMMAND ci/tests/pacemaker/jobs_test.sh --system debian13
   INPUTS ${xvm_cluster} ci/debian13 ci/install ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(allowed_reboot 1800 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(unasked_reboots 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(failover_target 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(storage_rules 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(spared_guests 2400 ci/tests/pacemaker/typical_steps.sh)

@@ -21,25 +21,29 @@ Situation situation_of(Options o, const std::string& resource) {
   return complete(o).empty() ? survey({o}, 3'000).front() : Situation{};
 }
 
-GuestNodeNames locate(const Options& locations, const ResourceNames& guests) {
+GuestLocations locate(const Options& locations, const ResourceNames& guests) {
   std::vector<Options> all;
   for (const std::string& resource : guests) {
     Options o = locations;
     o.resource = resource;
     if (complete(o).empty()) all.push_back(std::move(o));
   }
-  GuestNodeNames nodes;
+  GuestLocations found;
   for (const Situation& s : survey(all, 3'000)) {
-    std::vector<std::string> active;
-    bool is_clear = s.errors.empty();
+    std::set<std::string> active;
+    std::set<std::string> silent;
     for (const NodeSituation& n : s.nodes) {
-      if (is_active(classify(n.seen))) active.push_back(n.node);
-      if (s.claim.claim.owner == n.node && classify(n.seen) == Seen::unknown) is_clear = false;
+      if (is_active(classify(n.seen))) active.insert(n.node);
+      if (classify(n.seen) == Seen::unknown && n.member != false) silent.insert(n.node);
     }
-    if (active.size() == 1) nodes[s.resource] = active.front();
-    if (active.empty() && is_clear) nodes[s.resource] = "";
+    if (active.size() == 1) {
+      found[s.resource].node = *active.begin();
+    } else if (s.errors.empty()) {
+      silent.merge(active);
+      found[s.resource].maybe_on = std::move(silent);
+    }
   }
-  return nodes;
+  return found;
 }
 
 }  // namespace
