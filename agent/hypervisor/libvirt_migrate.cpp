@@ -339,8 +339,8 @@ Called LibvirtHypervisor::migrate(const DomainKey& key, const MigrationOrder& or
   if (!stream.refusal.empty())
     return {CallOutcome::refused, stream.refusal + "; set migrate_tls=auto to allow it in clear"};
   Called called = make(Change::migrate, key, [&](virDomainPtr domain) {
-    const bool limits_downtime = order.downtime_ms != 0 && !is_xen;
-    if (limits_downtime && virDomainMigrateSetMaxDowntime(domain, order.downtime_ms, 0) < 0) {
+    const std::uint32_t limit_ms = order.downtime_ms != 0 ? order.downtime_ms : first_downtime_ms;
+    if (!is_xen && virDomainMigrateSetMaxDowntime(domain, limit_ms, 0) < 0) {
       stream.remarks.push_back("cannot set the maximum downtime: " + take_error().text());
     }
     while (move_domain(domain, order, stream, is_xen) < 0) {

@@ -104,7 +104,7 @@ std::string reason_to_abort(CopyVerdict verdict, const CopyWatch& watch,
 
 void allow_downtime(const WatchedMigration& migration, std::uint32_t pause_ms) {
   const Called end = migration.allow_pause(pause_ms);
-  migration.say("migration: throttling the guest is not enough: " +
+  migration.say("migration: it does not converge yet: " +
                 (end.outcome == CallOutcome::ok
                      ? fmt::format("allowing {} ms of downtime", pause_ms)
                      : end.detail));
@@ -120,7 +120,7 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
   std::int64_t said_at_ms = 0;
   std::int64_t asked_at_ms = 0;
   bool has_switched = false;
-  std::uint32_t allowed_ms = 0;
+  std::uint32_t allowed_ms = first_downtime_ms;
   while (shared.wait(milliseconds(settings.look_every_ms))) {
     const MigrationProgress progress = migration.look();
     if (!shared.wait(milliseconds(0))) return;  // a late answer may be of the next copy
@@ -146,8 +146,8 @@ void keep_looking(Shared& shared, const WatchedMigration& migration,
       migration.abort();
       return;  // what comes of it the migration's own call will tell
     }
-    if (migration.allow_pause && allowed_downtime_ms(progress.slowed_percent) > allowed_ms) {
-      allowed_ms = allowed_downtime_ms(progress.slowed_percent);
+    if (migration.allow_pause && allowed_downtime_ms(progress) > allowed_ms) {
+      allowed_ms = allowed_downtime_ms(progress);
       allow_downtime(migration, allowed_ms);
     }
     if (now_ms - said_at_ms < settings.say_every_ms) continue;

@@ -133,19 +133,24 @@ TEST(WatchedMigration, IsAbortedForAnObjectionAlthoughItMoves) {
   EXPECT_EQ(copy.aborts, 1);
 }
 
-TEST(WatchedMigration, GetsMoreDowntimeAsTheGuestIsSlowedDown) {
-  for (const std::uint32_t percent : {40U, 70U, 99U}) {
+TEST(WatchedMigration, GetsMoreDowntimeWithItsPassesAndAsTheGuestIsSlowedDown) {
+  struct Step {
+    std::uint32_t pass;
+    std::uint32_t percent;
+    std::vector<std::uint32_t> allowed_ms;
+  };
+  for (const Step& step : {Step{3, 0, {}}, Step{8, 0, {200}}, Step{12, 0, {300}},
+                           Step{3, 20, {300}}, Step{30, 70, {1'000}}, Step{30, 99, {5'000}}}) {
     Copy copy;
     std::vector<std::uint32_t> allowed_ms;
     WatchedMigration functions = copy.functions();
-    functions.look = [=] { return in_pass(30, percent); };
+    functions.look = [=] { return in_pass(step.pass, step.percent); };
     functions.allow_pause = [&](std::uint32_t ms) {
       allowed_ms.push_back(ms);
       return Called{CallOutcome::ok, {}};
     };
     run_watched(functions, quick);
-    EXPECT_EQ(allowed_ms,
-              std::vector<std::uint32_t>(percent == 40 ? 0 : 1, percent == 99 ? 5'000 : 1'000));
+    EXPECT_EQ(allowed_ms, step.allowed_ms);
   }
 }
 

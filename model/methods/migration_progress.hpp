@@ -27,14 +27,17 @@ inline constexpr std::uint32_t most_slowed_percent = 99;  // QEMU never stops a 
 // At the present rate. Pages of zeros take less, and what the guest dirties meanwhile comes on top.
 std::optional<std::uint64_t> seconds_left(const MigrationProgress& progress);
 
-// It grows with the throttle: each further step of that takes two passes over a large guest, which
-// is slow all the while. 0: the hypervisor's own limit stays.
-constexpr std::uint32_t allowed_downtime_ms(std::uint32_t slowed_percent) {
-  if (slowed_percent >= most_slowed_percent) return 5'000;
-  return slowed_percent >= 90   ? 2'000
-         : slowed_percent >= 70 ? 1'000
-         : slowed_percent >= 50 ? 500
-                                : 0;
+// Most guests converge to that. It is a third of QEMU's own limit.
+inline constexpr std::uint32_t first_downtime_ms = 100;
+
+// It grows with the passes, which are short by then. It also grows with the throttle: each further
+// step of that takes two passes over a large guest, which is slow all the while.
+constexpr std::uint32_t allowed_downtime_ms(const MigrationProgress& progress) {
+  const std::uint32_t slowed = progress.slowed_percent;
+  if (slowed >= most_slowed_percent) return 5'000;
+  if (slowed >= 50) return slowed >= 90 ? 2'000 : slowed >= 70 ? 1'000 : 500;
+  if (slowed > 0 || progress.iteration >= 12) return 300;
+  return progress.iteration >= 8 ? 200 : first_downtime_ms;
 }
 
 enum class Pace : std::uint8_t { moving, stalled, not_converging };

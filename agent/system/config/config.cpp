@@ -346,7 +346,7 @@ constexpr std::array keys{
         .meaning = "The maximum migration bandwidth. If it is set, a migration that could not "
                    "finish in time is refused before it starts."},
     Key{.name = "MIGRATE_DOWNTIME",
-        .allowed = "0 to 600000 (milliseconds; 0 uses the hypervisor's default)",
+        .allowed = "0 to 600000 (milliseconds; 0 starts at 100, and rises as needed)",
         .take =
             [](std::string_view v, Config& c) {
               return check_duration(v, TimeUnit::milliseconds, 0, 600'000, c.migration.downtime_ms);
