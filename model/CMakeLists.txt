@@ -69,6 +69,7 @@ xvm_room(model
     node/local_history.cpp
     node/permission.cpp
     node/stop_refusal.cpp
+    storage/lock_release.cpp
     $<TARGET_OBJECTS:xvm_tables>
   LINKS xvm_msm)
 
@@ -97,6 +98,7 @@ xvm_test(model_tables_test
 xvm_test(model_definitions_test
   SOURCES definitions/ruling_test.cpp definitions/watching_test.cpp LINKS xvm_model)
 
+xvm_test(model_lock_release_test SOURCES storage/lock_release_test.cpp LINKS xvm_model)
 xvm_test(model_placement_test
   SOURCES
     placement/balance_test.cpp

@@ -9,6 +9,7 @@
 #include <array>
 #include <fstream>
 #include <sstream>
+#include <utility>
 
 namespace xvm::agent {
 namespace {
@@ -76,6 +77,44 @@ std::string qemu_options_for(const std::string& address) {
     add(fmt::format("server.{}.port", count++), host.attribute("port").as_string("0"));
   }
   return options;
+}
+
+std::string ceph_cluster_of(const std::string& address) {
+  const pugi::xml_document document = source_in(address);
+  pugi::xml_node source = document.child("source");
+  source.remove_attributes();
+  for (pugi::xml_node part = source.first_child(); part;) {
+    const pugi::xml_node one = std::exchange(part, part.next_sibling());
+    const std::string_view name = one.name();
+    if (name != "host" && name != "auth" && name != "config") source.remove_child(one);
+  }
+  return fmt::format("rbd://{}\n{}", source.child("host").attribute("name").value(),
+                     rbd_element_text(source));
+}
+
+std::string rbd_image_name(const std::string& address) {
+  return source_in(address).child("source").attribute("name").value();
+}
+
+std::vector<std::string> ceph_options_for(const std::string& address) {
+  const pugi::xml_document document = source_in(address);
+  const pugi::xml_node source = document.child("source");
+  std::string monitors;
+  for (const pugi::xml_node host : source.children("host")) {
+    const std::string name = host.attribute("name").value();
+    monitors += (monitors.empty() ? "" : ",") +
+                (name.find(':') == std::string::npos ? name : "[" + name + "]");
+    if (host.attribute("port")) monitors += fmt::format(":{}", host.attribute("port").value());
+  }
+  // Without any file, the command ceph does not start.
+  const char* const usual = "/etc/ceph/ceph.conf";
+  const char* const conf = std::ifstream(usual) ? usual : "/dev/null";
+  std::vector<std::string> words{"--conf",
+                                 source.child("config").attribute("file").as_string(conf)};
+  if (!monitors.empty()) words.insert(words.end(), {"-m", monitors});
+  if (const pugi::xml_node auth = source.child("auth"))
+    words.insert(words.end(), {"--id", auth.attribute("username").value()});
+  return words;
 }
 
 bool needs_ceph_key(const std::string& address) {

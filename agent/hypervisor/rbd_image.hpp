@@ -20,6 +20,13 @@ std::string name_of_image(const std::string& path);
 // For qemu-io --image-opts. The key is that of a secret object called "key".
 std::string qemu_options_for(const std::string& address);
 
+// The address without its image, which is the same for all that one user opens in one cluster.
+std::string ceph_cluster_of(const std::string& address);
+// "vms/web"
+std::string rbd_image_name(const std::string& address);
+// For the commands ceph and rbd, without the key.
+std::vector<std::string> ceph_options_for(const std::string& address);
+
 bool needs_ceph_key(const std::string& address);
 
 struct CephKey {

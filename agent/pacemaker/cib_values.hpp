@@ -56,6 +56,7 @@ class CibValues {
   CibValues(pugi::xml_node configuration, pugi::xml_node primitive)
       : configuration_(configuration), primitive_(primitive) {}
 
+  std::string id() const { return primitive_.attribute("id").value(); }
   // What has its class, provider and type: the primitive, or its template.
   pugi::xml_node agent() const;
   std::map<std::string, std::string> parameters() const;

@@ -116,6 +116,13 @@ std::string conditional_on_epoch(const std::string& patch) {
   return text.str();
 }
 
+std::optional<std::int64_t> completion_of(pugi::xml_node fence_event) {
+  std::tm time{};
+  if (::strptime(fence_event.attribute("completed").value(), "%F %T", &time) == nullptr)
+    return std::nullopt;
+  return ::timegm(&time);
+}
+
 std::string schema_of(const std::string& cib) {
   constexpr std::string_view name = R"(validate-with=")";
   const std::size_t found = cib.find(name);
@@ -177,12 +184,32 @@ std::vector<Fencing> read_fence_history(const std::string& xml) {
   std::vector<Fencing> all;
   for (const pugi::xpath_node& found : answer.select_nodes("//fence_event[@status='success']")) {
     const pugi::xml_node event = found.node();
-    std::tm time{};
-    const bool unfences = std::string_view(event.attribute("action").value()) == "on";
-    if (unfences || ::strptime(event.attribute("completed").value(), "%F %T", &time) == nullptr)
-      continue;
+    const auto completed_s = completion_of(event);
+    if (std::string_view(event.attribute("action").value()) == "on" || !completed_s) continue;
     const std::string by = event.attribute("delegate").value();
-    all.push_back({event.attribute("target").value(), by == "a human" ? "" : by, ::timegm(&time)});
+    all.push_back({event.attribute("target").value(), by == "a human" ? "" : by, *completed_s});
+  }
+  return all;
+}
+
+std::optional<std::vector<storage::FencingAttempt>> read_fencing_attempts(const std::string& xml) {
+  using enum storage::FencingEnd;
+  pugi::xml_document answer;
+  if (!answer.load_string(xml.c_str()) || !answer.select_node("/*/status[@code=0]"))
+    return std::nullopt;
+  std::vector<storage::FencingAttempt> all;
+  for (const pugi::xpath_node& found : answer.select_nodes("//fence_event[@action!='on']")) {
+    const pugi::xml_node event = found.node();
+    const std::string_view status = event.attribute("status").value();
+    const std::string target = event.attribute("target").value();
+    const std::string by = event.attribute("delegate").value();
+    // Of a node that fences itself, the others only see that it has left.
+    const bool is_witnessed = !by.empty() && by != "a human" && by != target;
+    all.push_back({target,
+                   status == "success"  ? (is_witnessed ? by_device : by_person)
+                   : status == "failed" ? failed
+                                        : pending,
+                   completion_of(event).value_or(0)});
   }
   return all;
 }
@@ -364,6 +391,10 @@ CommandRun CrmClient::clear_transient_standby(const std::string& node) const {
   return run_crm_tool(
       *this, "crm_attribute",
       {"--node", node, "--lifetime", "reboot", "--name", "standby", "--delete", "--quiet"});
+}
+
+std::optional<std::vector<storage::FencingAttempt>> CrmClient::fencing_attempts() const {
+  return read_fencing_attempts(ask_fence_history(*this));
 }
 
 std::vector<Fencing> CrmClient::fence_history() const {

@@ -9,6 +9,7 @@
 #include "agent/pacemaker/cibadmin.hpp"
 #include "agent/pacemaker/crm_mon.hpp"
 #include "agent/pacemaker/schedule.hpp"
+#include "model/storage/lock_release.hpp"
 
 #include <cstdint>
 #include <filesystem>
@@ -31,6 +32,9 @@ struct Fencing {
 
 // The successful ones in the XML of stonith_admin --history, run with TZ=UTC.
 std::vector<Fencing> read_fence_history(const std::string& xml);
+
+// All attempts there to switch a node off. Nothing: that is no such list.
+std::optional<std::vector<storage::FencingAttempt>> read_fencing_attempts(const std::string& xml);
 
 // The nodes there that no device has fenced since an attempt failed.
 std::vector<std::string> read_failed_fencings(const std::string& xml);
@@ -92,6 +96,7 @@ struct CrmClient {
   CommandRun clear_transient_standby(const std::string& node) const;
 
   std::vector<Fencing> fence_history() const;
+  std::optional<std::vector<storage::FencingAttempt>> fencing_attempts() const;
   std::vector<std::string> failed_fencings() const;
   // Those that this node could use against that one.
   std::vector<std::string> fence_devices(const std::string& node) const;

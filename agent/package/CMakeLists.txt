@@ -29,7 +29,7 @@ install(TARGETS xvm_register RUNTIME DESTINATION ${root}/util)
 install(TARGETS ocf_guest RUNTIME DESTINATION usr/lib/ocf/resource.d/ha-xvm)
 install(PROGRAMS ocf/reservation DESTINATION usr/lib/ocf/resource.d/ha-xvm)
 install(PROGRAMS ocf/guard DESTINATION usr/lib/ocf/resource.d/xvm-internal)
-install(PROGRAMS bin/drbd-hook DESTINATION ${root}/bin)
+install(PROGRAMS bin/drbd-hook bin/nfs-locks DESTINATION ${root}/bin)
 install(FILES bin/functions DESTINATION ${root}/bin)
 install(FILES etc/config etc/debug etc/SUNW.xvm etc/SUNW.xvm.sungds DESTINATION ${root}/etc)
 install(FILES xvm_config DESTINATION ${root}/util)
@@ -98,6 +98,8 @@ add_test(NAME package.functions COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/functions_te
 add_test(NAME package.stop_timeout COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/ocf/stop_timeout_test.sh)
 
 add_test(NAME package.drbd_hook COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/drbd_hook_test.sh)
+
+add_test(NAME package.nfs_locks COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/nfs_locks_test.sh)
 
 # The examples ask for metrics that there are, and Prometheus takes them.
 add_test(NAME package.monitoring COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/monitoring_test.sh)

@@ -5,6 +5,7 @@ xvm_room(agent_service
     health_monitor.cpp
     history_keeper.cpp
     libvirt_monitor.cpp
+    lock_releaser.cpp
     loose_ports.cpp
     memory_reporter.cpp
     node_attributes.cpp
@@ -14,9 +15,10 @@ xvm_room(agent_service
     problem_notices.cpp
     service.cpp
     service_loop.cpp
+    session_reporter.cpp
     unfinished_commands.cpp
     uplinks.cpp
-  LINKS xvm_agent_access xvm_agent_cluster_storage xvm_agent_report xvm_agent_terminal)
+  LINKS xvm_agent_access xvm_agent_locks xvm_agent_report xvm_agent_terminal)
 xvm_test(agent_service_test PARTS 2
   SOURCES
     cluster_changes_test.cpp

@@ -1,5 +1,6 @@
 #include "agent/service/history_keeper.hpp"
 
+#include "agent/cluster/locks/lock_report.hpp"
 #include "agent/cluster/node/cluster_peers.hpp"
 #include "agent/cluster/node/marks.hpp"
 #include "agent/guest/history/event_hooks.hpp"
@@ -11,6 +12,7 @@
 #include "agent/system/config/text_file.hpp"
 #include "agent/system/files/atomic_file.hpp"
 #include "agent/system/files/wall_time.hpp"
+#include "agent/system/process/deadline.hpp"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -54,6 +56,7 @@ class HistoryKeeper {
       const std::string settings = noticeable_settings(crm_.cib().query().output);
       is_due_ |= std::exchange(settings_, settings) != settings || settings.empty();
     }
+    note_losses(now_ms);
     if (now_ms - looked_ms_ >= pause_ms(now_ms)) look();
     if (self_.empty()) return;
     if (now_ms - touched_ms_ >= sign_of_life_ms) {
@@ -110,6 +113,23 @@ class HistoryKeeper {
       if (same_node(n.name, node)) return n.name;
     }
     return node;
+  }
+
+  // The controller writes a lost node's state to the CIB at once, also before it has a DC.
+  void note_losses(std::uint64_t now_ms) {
+    const auto is_silent = [&](const auto& link) {
+      return link.second.signs().silence_ms(now_ms) > 0;
+    };
+    if (std::ranges::none_of(links_, is_silent) || !crm_.live) return;
+    const auto copy = crm_.live->read(in_seconds(1)).copy;
+    if (!copy) return;
+    for (const auto& [node, presence] : presence_of_hosts(copy->document.child("cib"))) {
+      if (presence == storage::HostPresence::member) {
+        noticed_ms_.erase(node);
+      } else {
+        noticed_ms_.try_emplace(node, now_ms);
+      }
+    }
   }
 
   void link_peers() {
@@ -169,10 +189,12 @@ class HistoryKeeper {
     if (fencings == fencings_) return;
     const std::vector<HistoryRecord> known = log_.read();
     for (const Fencing& f : fencings_ = fencings) {
-      HistoryRecord record{.type = EventType::fenced,
-                           .at_ms = static_cast<std::uint64_t>(f.completed_s) * 1'000,
-                           .subject = f.target,
-                           .actor = f.executioner};
+      HistoryRecord record{
+          .type = EventType::fenced,
+          .at_ms = static_cast<std::uint64_t>(f.completed_s) * 1'000,
+          .subject = f.target,
+          .actor = f.executioner,
+          .noticed_ms = noticed_ms_.contains(f.target) ? noticed_ms_[f.target] : 0};
       if (same_node(self_, f.target)) record.subject = self_;
       for (const auto& [node, link] : links_) {
         if (!same_node(node, f.target)) continue;
@@ -212,8 +234,9 @@ class HistoryKeeper {
   std::optional<CrmStatus> status_;
   std::vector<Fencing> fencings_;
   std::map<std::string, std::uint64_t> was_member_ms_;
-  bool is_due_ = true;  // a look
-  int failures_ = 0;    // of looks, in a row
+  std::map<std::string, std::uint64_t> noticed_ms_;  // by lost node
+  bool is_due_ = true;                               // a look
+  int failures_ = 0;                                 // of looks, in a row
   std::uint64_t alive_before_boot_ms_ = 0;
   std::uint64_t size_ = 0;
   std::uint64_t looked_ms_ = 0;

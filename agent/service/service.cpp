@@ -6,11 +6,13 @@
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 #include "agent/service/health_monitor.hpp"
 #include "agent/service/history_keeper.hpp"
+#include "agent/service/lock_releaser.hpp"
 #include "agent/service/memory_reporter.hpp"
 #include "agent/service/node_attributes.hpp"
 #include "agent/service/node_requests.hpp"
 #include "agent/service/problem_notices.hpp"
 #include "agent/service/service_loop.hpp"
+#include "agent/service/session_reporter.hpp"
 #include "agent/system/terminal/terminal.hpp"
 
 #include <vector>
@@ -29,6 +31,8 @@ void attend(const Options& locations, std::int64_t rounds) {
   duties.push_back(report_problems(state_folder, crm, tell_journal));
   if (has_libvirt()) duties.push_back(answer_other_nodes(state_folder));
   if (has_libvirt() && is_qemu(default_uri())) duties.push_back(report_memory(state_folder));
+  duties.push_back(report_sessions(state_folder, crm));
+  duties.push_back(release_locks(state_folder, crm, tell_journal));
   run_service(setup, storage_loss_finder(state_folder));
 }
 

@@ -117,6 +117,7 @@ X
   <instance_attributes id="fencing-parameters">
     $(nvpair fencing pcmk_host_list "$(node_names | tr '\n' ' ')")
     $(nvpair fencing power_switch "$LAB/cluster/power")
+    $([[ $(node_names | wc -l) != 2 ]] || nvpair fencing pcmk_delay_base n1:1s)
   </instance_attributes>
   <operations><op id="fencing-monitor" name="monitor" interval="60s" timeout="30s"/></operations>
 </primitive>

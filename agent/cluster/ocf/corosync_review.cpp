@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <cstdlib>
+#include <map>
 #include <sstream>
 #include <string>
 
@@ -9,16 +12,18 @@ namespace xvm::agent::pacemaker {
 
 namespace {
 
-struct Quorum {
+struct CorosyncConf {
   int nodes = 0;
   std::string two_node;
   std::string wait_for_all;
-  bool has_device = false;  // a third vote from elsewhere
+  bool has_device = false;                     // a third vote from elsewhere
+  std::map<std::string, std::uint32_t> totem;  // by key, with its colon
+  std::vector<std::string> addresses;          // of all links
 };
 
 // "section {" opens, "}" closes, "key: value" is what it says; '#' begins a comment.
-Quorum read_quorum(std::string_view text) {
-  Quorum found;
+CorosyncConf read_conf(std::string_view text) {
+  CorosyncConf found;
   std::vector<std::string> sections;
   std::istringstream lines{std::string(text)};
   for (std::string line; std::getline(lines, line);) {
@@ -38,6 +43,10 @@ Quorum read_quorum(std::string_view text) {
       found.two_node = value;
     } else if (section == "quorum" && word == "wait_for_all:") {
       found.wait_for_all = value;
+    } else if (section == "totem") {
+      found.totem[word] = static_cast<std::uint32_t>(std::strtoul(value.c_str(), nullptr, 10));
+    } else if (section == "node" && word.starts_with("ring") && word.ends_with("_addr:")) {
+      found.addresses.push_back(value);
     }
   }
   return found;
@@ -45,8 +54,22 @@ Quorum read_quorum(std::string_view text) {
 
 }  // namespace
 
+// The defaults are those of corosync.conf(5), from 3.1 on.
+CorosyncFacts read_corosync(std::string_view text) {
+  CorosyncConf conf = read_conf(text);
+  const auto setting = [&](const char* key, std::uint32_t otherwise) {
+    return conf.totem.try_emplace(key, otherwise).first->second;
+  };
+  const auto further_nodes = static_cast<std::uint32_t>(std::max(conf.nodes - 2, 0));
+  const std::uint32_t token_ms =
+      setting("token:", 3'000) + further_nodes * setting("token_coefficient:", 650);
+  if (std::ssize(conf.addresses) > conf.nodes) conf.addresses.clear();
+  return {token_ms + setting("consensus:", token_ms * 6 / 5), conf.addresses,
+          conf.nodes == 2 && !conf.has_device && (conf.two_node == "1" || conf.two_node == "yes")};
+}
+
 std::vector<Deviation> review_corosync(std::string_view text, bool has_diskless_sbd) {
-  const Quorum q = read_quorum(text);
+  const CorosyncConf q = read_conf(text);
   const bool is_set = q.two_node == "1" || q.two_node == "yes";
   if (q.nodes > 2 && is_set) {
     return {{true, fmt::format("corosync.conf: two_node: 1 with {} nodes: parts of the cluster "

@@ -51,6 +51,21 @@ TEST(ReviewOfCorosync, IsSilentAboutThreeNodesAndAboutNothing) {
   EXPECT_THAT(review_corosync("}}}{{{"), IsEmpty());
 }
 
+TEST(FactsOfCorosync, HaveTheTimeToDetectADeadNode) {
+  EXPECT_EQ(read_corosync(conf(2, "")).detection_ms, 6'600);
+  EXPECT_EQ(read_corosync(conf(3, "")).detection_ms, 8'030);
+  const std::string totem = "totem {\r\n token: 1000\r\n token_coefficient: 0\r\n}\r\n";
+  EXPECT_EQ(read_corosync(totem + conf(16, "")).detection_ms, 2'200);
+}
+
+TEST(FactsOfCorosync, HaveASoleLink) {
+  const auto link = [](const std::string& rings) {
+    return read_corosync("nodelist {\nnode {\n" + rings + "}\n}\n").sole_link;
+  };
+  EXPECT_THAT(link("ring0_addr: a\n"), ElementsAre("a"));
+  EXPECT_THAT(link("ring0_addr: a\nring1_addr: b\n"), IsEmpty());
+}
+
 TEST(ReviewOfCorosync, FindsTwoNodesWhoseSbdHasNoDisk) {
   EXPECT_THAT(review_corosync(conf(2, "  two_node: 1\n"), true), one("the other resets itself"));
   EXPECT_THAT(review_corosync(conf(2, "  device {\n  }\n"), true), IsEmpty());

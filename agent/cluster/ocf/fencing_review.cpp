@@ -4,6 +4,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/system/config/node_names.hpp"
+#include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
 #include <strings.h>
@@ -61,6 +62,73 @@ std::set<std::string> nodes_to_fence(pugi::xml_node configuration) {
   return nodes;
 }
 
+// The same, without the devices that are disabled or cannot fence the node.
+std::vector<std::vector<CibValues>> usable_ways(pugi::xml_node configuration,
+                                                const std::string& node) {
+  std::vector<std::vector<CibValues>> usable;
+  for (const auto& [index, way] : ways_to_fence(configuration, node)) {
+    std::vector<CibValues> devices;
+    for (const std::string& id : way) {
+      const pugi::xml_node primitive = with_id(configuration.child("resources"), id);
+      const CibValues device(configuration, primitive);
+      if (is_fence_device_for(configuration, primitive, node) &&
+          ::strcasecmp(device.meta("target-role").c_str(), "Stopped") != 0)
+        devices.push_back(device);
+    }
+    if (devices.size() == way.size()) usable.push_back(std::move(devices));
+  }
+  return usable;
+}
+
+std::string type_of(const CibValues& device) { return device.agent().attribute("type").value(); }
+
+bool is_bmc(const CibValues& device) {
+  return matches_pattern(
+      "^(fence_(amt|amt_ws|drac5?|idrac|ilo[2-5]?(_ssh)?|ilo_mp|imm|ipmilan(plus)?|redfish|rsa|"
+      "rsb)|external/(ipmi|riloe))$",
+      type_of(device));
+}
+
+bool is_sbd(const CibValues& device) {
+  return type_of(device) == "fence_sbd" || type_of(device) == "external/sbd";
+}
+
+// These ask the device for the state after they have switched. Those of cluster-glue do not.
+bool confirms_power_off(const CibValues& device, const std::set<std::string>& power_agents) {
+  const std::string type = type_of(device);
+  const bool is_known =
+      (is_bmc(device) && type.starts_with("fence_")) ||
+      matches_pattern(
+          "^fence_(apc|apc_snmp|aws|azure_arm|bladecenter|cisco_ucs|eaton_snmp|emerson|eps|gce|"
+          "hpblade|ibmblade|intelmodular|ipdu|lpar|netio|pve|raritan|rhevm|tripplite_snmp|virsh|"
+          "vmware_rest|vmware_soap|wti)$",
+          type);
+  const auto switches = [&](const char* parameter) {
+    const std::string action = device.parameter(parameter);
+    return action.empty() || action == "off" || action == "reboot";
+  };
+  const bool only_assumes = is_sbd(device) || type == "fence_kdump" || type == "fence_watchdog" ||
+                            device.parameter("method") == "cycle" ||
+                            is_true(device.parameter("missing_as_off"));
+  return (is_known || power_agents.contains(type)) && !only_assumes &&
+         !leaves_node_running(device) && switches("pcmk_off_action") &&
+         switches("pcmk_reboot_action");
+}
+
+// "5s", or for each target: "n1:5s;n2:0s".
+std::uint32_t base_delay_s(const CibValues& device, const std::string& node) {
+  std::string text = device.parameter("pcmk_delay_base");
+  std::ranges::replace(text, ';', ' ');
+  std::istringstream entries(text);
+  for (std::string entry; entries >> entry;) {
+    const std::size_t colon = entry.find(':');
+    if (colon == std::string::npos) return seconds_of(entry).value_or(0);
+    if (same_node(entry.substr(0, colon), node))
+      return seconds_of(entry.substr(colon + 1)).value_or(0);
+  }
+  return 0;
+}
+
 }  // namespace
 
 // As the fencer does: the levels for the node's name, else those of a pattern or an attribute.
@@ -106,17 +174,11 @@ std::optional<Deviation> review_fabric_fencing(pugi::xml_node configuration) {
   std::set<std::string> nodes;
   std::set<std::string> devices;
   for (const std::string& node : nodes_to_fence(configuration)) {
-    const auto spares_node = [&](const std::string& id) {
-      const pugi::xml_node primitive = with_id(configuration.child("resources"), id);
-      const CibValues device(configuration, primitive);
-      return is_fence_device_for(configuration, primitive, node) && leaves_node_running(device) &&
-             ::strcasecmp(device.meta("target-role").c_str(), "Stopped") != 0;
-    };
     // A level succeeds only with all of its devices.
-    for (const auto& [index, way] : ways_to_fence(configuration, node)) {
-      if (!std::ranges::all_of(way, spares_node)) continue;
+    for (const std::vector<CibValues>& way : usable_ways(configuration, node)) {
+      if (!std::ranges::all_of(way, leaves_node_running)) continue;
       nodes.insert(node);
-      devices.insert(way.begin(), way.end());
+      for (const CibValues& device : way) devices.insert(device.id());
     }
   }
   if (nodes.empty()) return std::nullopt;
@@ -127,6 +189,91 @@ std::optional<Deviation> review_fabric_fencing(pugi::xml_node configuration) {
                        "the node or cuts its power",
                        fmt::join(devices, ", "), fmt::join(nodes, ", ")),
                    .prevents_failover = true};
+}
+
+std::string doubt_of_power_off(pugi::xml_node configuration, const std::string& node,
+                               const std::set<std::string>& power_agents) {
+  if (fences_by_watchdog(configuration)) return "a watchdog only assumes that the host is off";
+  const auto ways = usable_ways(configuration, node);
+  if (ways.empty()) return "it has no fence device";
+  for (const std::vector<CibValues>& way : ways) {
+    const auto confirms = [&](const CibValues& one) {
+      return confirms_power_off(one, power_agents);
+    };
+    if (std::ranges::any_of(way, confirms)) continue;
+    const std::string type = type_of(way.front());
+    return fmt::format("the fence device {} is not known to confirm that the power is off{}",
+                       way.front().id(),
+                       confirms_power_off(way.front(), {type})
+                           ? "; if it does: xvm lock-release on --power-agent " + type
+                           : "");
+  }
+  return {};
+}
+
+std::uint32_t fencing_delay_s(pugi::xml_node configuration, const std::string& node) {
+  const auto ways = usable_ways(configuration, node);
+  if (ways.empty()) return 0;
+  std::uint32_t sum_s = 0;
+  for (const CibValues& device : ways.front()) {
+    const std::uint32_t least_s = base_delay_s(device, node);
+    const std::uint32_t most_s = seconds_of(device.parameter("pcmk_delay_max")).value_or(0);
+    sum_s += (most_s == 0 ? least_s : (std::min(least_s, most_s) + most_s + 1) / 2) +
+             seconds_of(device.parameter("delay")).value_or(0);
+  }
+  return sum_s;
+}
+
+bool is_fenced_by_sbd(pugi::xml_node configuration, const std::string& node) {
+  const auto ways = usable_ways(configuration, node);
+  return ways.empty() ? fences_by_watchdog(configuration)
+                      : std::ranges::any_of(ways.front(), is_sbd);
+}
+
+std::optional<Deviation> review_bmc_fencing(pugi::xml_node configuration) {
+  if (!is_fencing_enabled(configuration) || fences_by_watchdog(configuration)) return std::nullopt;
+  std::set<std::string> nodes = nodes_to_fence(configuration);
+  std::erase_if(nodes, [&](const std::string& node) {
+    const auto ways = usable_ways(configuration, node);
+    // fence_kdump succeeds only for a node that has power.
+    return ways.empty() || std::ranges::any_of(ways, [](const std::vector<CibValues>& way) {
+             return std::ranges::none_of(way, is_bmc) && type_of(way.front()) != "fence_kdump";
+           });
+  });
+  if (nodes.empty()) return std::nullopt;
+  return Deviation{
+      .is_grave = true,
+      .text = fmt::format("only a BMC can fence {}. It loses its power with the host, whose guests "
+                          "then stay down until the fencing is confirmed manually. Add a power "
+                          "switch or SBD as a second fencing level",
+                          fmt::join(nodes, ", "))};
+}
+
+std::optional<Deviation> review_fence_race(pugi::xml_node configuration) {
+  const pugi::xpath_node_set pair = configuration.select_nodes("nodes/node[not(@type='remote')]");
+  if (pair.size() != 2 || !is_fencing_enabled(configuration)) return std::nullopt;
+  const std::string first = pair[0].node().attribute("uname").value();
+  const std::string second = pair[1].node().attribute("uname").value();
+  const auto ways = usable_ways(configuration, first);
+  const auto is_random = [](const CibValues& device) {
+    return seconds_of(device.parameter("pcmk_delay_max")).value_or(0) > 0;
+  };
+  if (ways.empty() || std::ranges::any_of(ways.front(), is_random) ||
+      fencing_delay_s(configuration, first) != fencing_delay_s(configuration, second) ||
+      seconds_of(cluster_option(configuration, "priority-fencing-delay")).value_or(0) > 0)
+    return std::nullopt;
+  return Deviation{
+      .is_grave = true,
+      .text = fmt::format("{0} and {1} have the same fencing delay: if they lose contact, each can "
+                          "switch the other off. With the fix {0} survives that, and its guests "
+                          "fail over 5 s later",
+                          first, second),
+      .cure = fmt::format(
+          "crm_resource --resource {} --set-parameter pcmk_delay_base --parameter-value {}",
+          text::shell_word(ways.front().front().id()),
+          text::shell_word(fmt::format("{}:{}s;{}:{}s", first,
+                                       base_delay_s(ways.front().front(), first) + 5, second,
+                                       base_delay_s(ways.front().front(), second))))};
 }
 
 }  // namespace xvm::agent::pacemaker

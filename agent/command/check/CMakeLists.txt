@@ -5,6 +5,7 @@ xvm_room(agent_check
     cluster_inquiry.cpp
     cures.cpp
     disk_sharing.cpp
+    downtime_estimate.cpp
     failed_arrivals.cpp
     failover_verdict.cpp
     guest_inquiry.cpp
@@ -18,16 +19,18 @@ xvm_room(agent_check
     resource_group.cpp
     second_writers.cpp
     service_inquiry.cpp
+    shared_link.cpp
     storage_round.cpp
     storage_rules.cpp
     tls_review.cpp
     unnoticed_failures.cpp
-  LINKS xvm_agent_certificates xvm_agent_cluster_storage xvm_agent_status)
+  LINKS xvm_agent_certificates xvm_agent_locks xvm_agent_status)
 
 xvm_test(agent_check_test
   SOURCES
     certificate_expiry_test.cpp
     cures_test.cpp
+    downtime_estimate_test.cpp
     failed_arrivals_test.cpp
     failover_verdict_test.cpp
     host_findings_test.cpp

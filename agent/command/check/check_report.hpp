@@ -1,6 +1,7 @@
 // The answer of `xvm check`, as plain data.
 #pragma once
 
+#include "agent/guest/history/downtime_parts.hpp"
 #include "model/text/json.hpp"
 
 #include <cstdint>
@@ -40,6 +41,16 @@ struct NodeReadiness {
 
 enum class Recovery : std::uint8_t { yes, no, unknown, stopped, disabled };
 
+enum class DowntimePart : std::uint8_t { detection, fencing, storage, start };
+
+// If the guest's host loses its power.
+struct DowntimeEstimate {
+  std::uint64_t total_ms = 0;
+  DowntimeParts parts{};
+  DowntimePart largest = DowntimePart::detection;
+  std::string remedy{};  // for that part, with its risk
+};
+
 struct GuestOutlook {
   std::string resource{};
   std::string guest{};
@@ -48,6 +59,7 @@ struct GuestOutlook {
   std::string recovers_on{};
   std::optional<bool> migrates_live{};  // none: it does not run, or nobody knows
   std::vector<NodeReadiness> nodes{};
+  std::optional<DowntimeEstimate> downtime{};  // none: it does not recover, or nobody knows
 };
 
 struct UnprotectedGuest {
@@ -84,6 +96,13 @@ struct xvm::json::Shape<xvm::agent::NodeReadiness> {
   static constexpr std::tuple fields{Field{"node"sv, &T::node}, Field{"state"sv, &T::state}};
 };
 template <>
+struct xvm::json::Shape<xvm::agent::DowntimeEstimate> {
+  using T = agent::DowntimeEstimate;
+  static constexpr std::tuple fields{Field{"total_ms"sv, &T::total_ms}, Field{"parts"sv, &T::parts},
+                                     Field{"largest"sv, &T::largest},
+                                     Field{"remedy"sv, &T::remedy}};
+};
+template <>
 struct xvm::json::Shape<xvm::agent::GuestOutlook> {
   using T = agent::GuestOutlook;
   static constexpr std::tuple fields{Field{"resource"sv, &T::resource},
@@ -92,7 +111,8 @@ struct xvm::json::Shape<xvm::agent::GuestOutlook> {
                                      Field{"recovers"sv, &T::recovers},
                                      Field{"recovers_on"sv, &T::recovers_on},
                                      Field{"migrates_live"sv, &T::migrates_live},
-                                     Field{"nodes"sv, &T::nodes}};
+                                     Field{"nodes"sv, &T::nodes},
+                                     Field{"downtime"sv, &T::downtime}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::UnprotectedGuest> {

@@ -2,6 +2,7 @@
 
 #include "agent/cluster/gds/cluster_commands.hpp"
 #include "agent/cluster/node/joined_nodes.hpp"
+#include "agent/cluster/ocf/corosync_review.hpp"
 #include "agent/cluster/ocf/guest_nodes.hpp"
 #include "agent/cluster/ocf/meta_data.hpp"
 #include "agent/cluster/ocf/other_agents.hpp"
@@ -10,6 +11,7 @@
 #include "agent/cluster/survey/survey.hpp"
 #include "agent/command/certificates/tls_examination.hpp"
 #include "agent/command/check/certificate_expiry.hpp"
+#include "agent/command/check/downtime_estimate.hpp"
 #include "agent/command/check/failed_arrivals.hpp"
 #include "agent/command/check/host_findings.hpp"
 #include "agent/command/check/node_inquiry.hpp"
@@ -18,6 +20,7 @@
 #include "agent/command/check/resource_group.hpp"
 #include "agent/command/check/second_writers.hpp"
 #include "agent/command/check/service_inquiry.hpp"
+#include "agent/command/check/shared_link.hpp"
 #include "agent/command/check/storage_round.hpp"
 #include "agent/command/check/storage_rules.hpp"
 #include "agent/command/check/tls_review.hpp"
@@ -26,6 +29,7 @@
 #include "agent/guest/history/history_log.hpp"
 #include "agent/guest/store/cluster_record.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cibadmin.hpp"
 #include "agent/pacemaker/needed_resources.hpp"
 #include "agent/system/process/background_call.hpp"
@@ -79,8 +83,9 @@ class ClusterInquiry {
       spare_other_agents(pacemaker.cib);
       apply_limits(scope.guests, limits_, floating_addresses(pacemaker.cib), cluster_);
       apply_trials(scope, trials_, cluster_);
-      if (const auto records = answer_by(history, deadline()))
-        apply_failed_arrivals(scope, trials_, *records, cluster_);
+      auto records = answer_by(history, deadline()).value_or(std::vector<HistoryRecord>());
+      apply_failed_arrivals(scope, trials_, records, cluster_);
+      if (pacemaker.trouble.empty()) review_downtimes(pacemaker, std::move(records), wish);
     }
     return std::move(cluster_);
   }
@@ -452,6 +457,36 @@ class ClusterInquiry {
         cluster_.findings.push_back(
             {Severity::note, guest.resource, "", "no live migration: " + *obstacle});
     }
+  }
+
+  void review_downtimes(const PacemakerAnswers& answers, std::vector<HistoryRecord> history,
+                        const RehearsalWish& wish) {
+    const pacemaker::CorosyncFacts corosync = pacemaker::read_corosync(answers.corosync_conf);
+    const auto review_link = [link = corosync.sole_link, all = guests_] {
+      return review_shared_link(link, *all);
+    };
+    add_all(answer_within(timeout_, review_link).value_or(std::vector<CheckFinding>()));
+    pugi::xml_document cib;
+    (void)pacemaker::load_cib(cib, answers.cib);
+    DowntimeFacts facts{pacemaker::configuration_of(cib),
+                        corosync.detection_ms,
+                        {},
+                        std::move(history),
+                        answers.sbd_wait_s};
+    if (read_lock_settings(facts.configuration).is_on()) {
+      std::set<std::string> hosts;
+      for (const CrmNode& node : crm_mon_->status().nodes) {
+        if (node.is_member() && node.can_be_hypervisor) hosts.insert(node.name);
+      }
+      facts.lock_reports = wish.is_wanted ? rehearse_lock_release(hosts, std::chrono::seconds(60))
+                                          : read_lock_reports();
+      review_failover_only(cluster_, [&] {
+        for (const LockTrouble& one : lock_troubles(facts.configuration, facts.lock_reports, hosts))
+          cluster_.findings.push_back({Severity::warning, "", one.node, one.text});
+      });
+    }
+    // A remote node has no corosync.conf.
+    if (!answers.corosync_conf.empty()) estimate_downtimes(facts, cluster_);
   }
 
   // VirtualDomain's guests are protected, although not checked.

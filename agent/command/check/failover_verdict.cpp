@@ -223,6 +223,7 @@ CheckReport judge_failovers(ObservedCluster cluster, const std::vector<std::stri
           {node, readiness_at(guest, node, guest.is_disabled ? unweighed : findings)});
     }
     add_recovery(guest, findings, outlook);
+    if (outlook.recovers == Recovery::yes) outlook.downtime = guest.downtime;
     judge_migrations(guest, findings, outlook);
     if (outlook.recovers == Recovery::stopped) {
       findings.push_back(

@@ -16,6 +16,12 @@ struct Exclusion {
   std::string cure{};
 };
 
+// Storage that keeps a dead host's locks for a while.
+struct LeasedStore {
+  std::string store{};  // as in a LockReport
+  std::uint32_t lease_s = 0;
+};
+
 struct ObservedGuest {
   std::string resource{};
   std::string name{};
@@ -29,6 +35,8 @@ struct ObservedGuest {
   std::optional<std::string> huge_page_kib{};  // empty: of the default size
   std::optional<bool> migrates_live{};
   std::vector<std::string> makes_way_after{};  // the failure of these nodes
+  std::vector<LeasedStore> stores{};
+  std::optional<DowntimeEstimate> downtime{};
 };
 
 struct ObservedNode {

@@ -1,5 +1,6 @@
 #include "agent/command/check/guest_inquiry.hpp"
 
+#include "agent/cluster/locks/lock_report.hpp"
 #include "agent/cluster/ocf/barred_nodes.hpp"
 #include "agent/cluster/rehearsal/disk_trial.hpp"
 #include "agent/cluster/rehearsal/stand_in.hpp"
@@ -12,9 +13,11 @@
 #include "agent/guest/definitions/firmware_keeper.hpp"
 #include "agent/guest/driver/definition_jobs.hpp"
 #include "agent/guest/storage/guest_storage.hpp"
+#include "agent/guest/storage/mounts.hpp"
 #include "agent/guest/storage/storage_advice.hpp"
 #include "agent/hypervisor/libvirt_connection.hpp"
 #include "agent/hypervisor/pending_changes.hpp"
+#include "agent/hypervisor/rbd_image.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
 
 #include <fmt/format.h>
@@ -347,13 +350,18 @@ class GuestInquiry {
         storage_of(a_.definition, *places_->at(r_.self)).written;
     for (const std::string& path : written) {
       a_.disks.push_back(sharing_of(path));
-      if (std::string server = nfs_server_of(path); !server.empty())
-        a_.servers.push_back(std::move(server));
+      const NfsServer server = nfs_server_of(path);
+      if (!server.address.empty()) a_.servers.push_back(server.address);
+      if (server.lease_s != 0)
+        a_.guest.stores.push_back({nfs_store(server.address), server.lease_s});
       std::error_code error;
       if (std::filesystem::is_regular_file(path, error) &&
           std::filesystem::space(path, error).available == 0)
         add(Severity::warning, "", fmt::format("the file system of {} is full", path));
     }
+    constexpr std::uint32_t ceph_watch_timeout_s = 30;  // osd_client_watch_timeout
+    for (const std::string& image : rbd_images_written_by(live))
+      a_.guest.stores.push_back({ceph_cluster_of(image), ceph_watch_timeout_s});
     const std::vector<WritableDisk> open = disks_written_by(live);
     for (const WritableDisk& disk : disks_written_by(a_.definition)) {
       const bool is_open = std::ranges::count(open, disk.source, &WritableDisk::source) != 0;

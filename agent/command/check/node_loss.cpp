@@ -90,6 +90,9 @@ class LossReview {
       for (const auto& d : pacemaker::review_corosync(answers_.corosync_conf, has_diskless_sbd))
         add("", d);
       review_quorum();
+      if (const auto d = pacemaker::review_bmc_fencing(configuration_)) add("", *d);
+      const auto race = pacemaker::review_fence_race(configuration_);
+      if (race && pacemaker::read_corosync(answers_.corosync_conf).pair_can_split) add("", *race);
     });
     review_remote_nodes();
     for (ObservedGuest& guest : cluster_.guests) {
@@ -457,6 +460,26 @@ class LossReview {
   std::map<std::string, SimulatedLoss> losses_;
 };
 
+std::uint32_t sbd_wait_s(const PacemakerAnswers& answers, std::uint32_t bound_ms) {
+  if (answers.sbd_devices.empty()) {
+    if (answers.cib.find("-watchdog-timeout") == std::string::npos) return 0;
+    pugi::xml_document cib;
+    (void)pacemaker::load_cib(cib, answers.cib);
+    for (const char* name : {"fencing-watchdog-timeout", "stonith-watchdog-timeout"}) {
+      const std::string value = pacemaker::cluster_option(pacemaker::configuration_of(cib), name);
+      if (const auto s = pacemaker::seconds_of(value)) return *s;
+    }
+    return 0;
+  }
+  const std::string device = answers.sbd_devices.substr(0, answers.sbd_devices.find(';'));
+  const std::string header =
+      run_command({"/usr/sbin/sbd", {"-d", device, "dump"}, bound_ms / 4}).output;
+  const std::size_t colon = header.find(':', header.find("(msgwait)"));
+  return colon == std::string::npos
+             ? 0
+             : static_cast<std::uint32_t>(std::strtoul(&header[colon + 1], nullptr, 10));
+}
+
 // Empty where no order can turn a migration into a reboot.
 std::string cib_with_standby(const std::string& present, const std::string& node) {
   pugi::xml_document document;
@@ -490,6 +513,7 @@ PacemakerAnswers ask_about_losses(std::uint32_t bound_ms) {
   answers.failed_fencings = failed_fencings.get();
   answers.quorum = quorum.get();
   answers.sbd_devices = pacemaker::sbd_devices();
+  answers.sbd_wait_s = sbd_wait_s(answers, bound_ms);
   answers.corosync_conf = read_text_file("/etc/corosync/corosync.conf").text;
   return answers;
 }

@@ -21,6 +21,7 @@ struct PacemakerAnswers {
   std::map<std::string, Schedule> standbys{};  // by node; only where resources are ordered
   std::vector<std::string> failed_fencings{};  // nodes
   std::string sbd_devices{};
+  std::uint32_t sbd_wait_s = 0;  // until a node must have reset itself; 0: not known
 };
 
 PacemakerAnswers ask_about_losses(std::uint32_t bound_ms);

@@ -1,6 +1,7 @@
 #include "agent/command/check/report_text.hpp"
 
 #include "agent/command/status/situation_text.hpp"
+#include "agent/guest/history/history_text.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "model/text/foreign_text.hpp"
 
@@ -8,6 +9,7 @@
 
 #include <algorithm>
 #include <array>
+#include <map>
 #include <set>
 #include <tuple>
 
@@ -82,6 +84,33 @@ std::string list_of_findings(std::vector<CheckFinding> left) {
   return list;
 }
 
+// Guests are named together if their downtimes round to the same five seconds.
+std::string list_of_downtimes(const CheckReport& report) {
+  std::map<std::tuple<std::uint64_t, DowntimePart, std::string>, std::vector<const GuestOutlook*>,
+           std::greater<>>
+      alike;
+  for (const GuestOutlook& guest : report.guests) {
+    if (const auto& d = guest.downtime)
+      alike[{(d->total_ms + 2'500) / 5'000, d->largest, d->remedy}].push_back(&guest);
+  }
+  std::string list = alike.empty() ? "" : "Estimated downtime if the host loses its power:\n";
+  std::set<std::string> told{""};
+  for (const auto& [kind, guests] : alike) {
+    std::vector<std::string> names;
+    DowntimeEstimate longest;
+    for (const GuestOutlook* guest : guests) {
+      names.push_back(guest->resource);
+      if (guest->downtime->total_ms > longest.total_ms) longest = *guest->downtime;
+    }
+    list += fmt::format("  {}: {} s ({})\n", text::one_line(some_of(names)),
+                        (longest.total_ms + 500) / 1'000, parts_text(longest.parts));
+    if (!told.insert(longest.remedy).second) continue;
+    list += fmt::format("    {} takes longest: {}\n", xvm::to_text(longest.largest),
+                        text::one_line(longest.remedy));
+  }
+  return list.empty() ? "" : list + "\n";
+}
+
 std::string summary_of(const CheckReport& report, std::size_t hidden, std::string_view now) {
   const auto count = [&report](Recovery kind) {
     return std::ranges::count(report.guests, kind, &GuestOutlook::recovers);
@@ -132,7 +161,7 @@ std::string report_as_text(const CheckReport& report, bool with_advice, std::str
     }
   }
   return (report.guests.empty() ? "" : table_of_guests(report) + "\n") +
-         (shown.empty() ? "" : list_of_findings(shown) + "\n") +
+         (shown.empty() ? "" : list_of_findings(shown) + "\n") + list_of_downtimes(report) +
          summary_of(report, hidden.size(), now);
 }
 
@@ -143,6 +172,8 @@ std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
       gauge_head("xvm_check_node", "1 for whether the guest could start on the node.");
   std::string migrates =
       gauge_head("xvm_check_migrates_live", "1 when the guest could migrate live.");
+  std::string downtimes = gauge_head("xvm_check_downtime_seconds",
+                                     "Estimated parts of the downtime if the guest's host fails.");
   for (const GuestOutlook& guest : report.guests) {
     const std::string resource = as_label(guest.resource);
     recovers += fmt::format("xvm_check_recovers{{resource=\"{}\",answer=\"{}\"}} 1\n", resource,
@@ -150,6 +181,15 @@ std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
     for (const NodeReadiness& node : guest.nodes) {
       nodes += fmt::format("xvm_check_node{{resource=\"{}\",node=\"{}\",state=\"{}\"}} 1\n",
                            resource, as_label(node.node), xvm::to_text(node.state));
+    }
+    if (guest.downtime) {
+      const DowntimeParts& p = guest.downtime->parts;
+      const std::array all{p.detection_ms, p.fencing_ms, p.storage_ms, p.start_ms};
+      for (std::size_t i = 0; i < all.size(); ++i) {
+        downtimes += fmt::format("xvm_check_downtime_seconds{{resource=\"{}\",part=\"{}\"}} {}\n",
+                                 resource, xvm::to_text(static_cast<DowntimePart>(i)),
+                                 static_cast<double>(all.at(i)) / 1'000);
+      }
     }
     if (!guest.migrates_live) continue;
     migrates += fmt::format("xvm_check_migrates_live{{resource=\"{}\"}} {:d}\n", resource,
@@ -161,7 +201,7 @@ std::string report_as_metrics(const CheckReport& report, std::int64_t now_s) {
     findings += fmt::format("xvm_check_findings{{severity=\"{}\"}} {}\n", xvm::to_text(severity),
                             std::ranges::count(report.findings, severity, &CheckFinding::severity));
   }
-  return recovers + nodes + migrates + findings +
+  return recovers + nodes + migrates + downtimes + findings +
          gauge_head("xvm_check_unprotected_guests", "Running guests that no resource manages.") +
          fmt::format("xvm_check_unprotected_guests {}\n", report.unprotected.size()) +
          gauge_head("xvm_check_rehearsal_timestamp_seconds",

@@ -28,6 +28,17 @@ TEST(ReportText, HasATableAndSaysEachFindingOnce) {
   EXPECT_THAT(report_as_text(report_of_two(), true), HasSubstr("advice: cluster: tune it\n"));
 }
 
+TEST(ReportText, HasTheDowntimeWithItsLargestPart) {
+  CheckReport report = report_of_two();
+  report.guests[0].downtime = {
+      {92'000, {8'000, 3'000, 79'000, 2'000}, DowntimePart::storage, "do"}};
+  EXPECT_THAT(report_as_text(report, false),
+              HasSubstr("  web: 92 s (detection 8 s, fencing 3 s, storage 79 s, start 2 s)\n"
+                        "    storage takes longest: do\n"));
+  EXPECT_THAT(report_as_metrics(report, 7),
+              HasSubstr(R"(xvm_check_downtime_seconds{resource="web",part="storage"} 79)"));
+}
+
 TEST(ReportText, MetricsEscapeTheirLabels) {
   const std::string metrics = report_as_metrics(report_of_two(), 7);
   EXPECT_THAT(metrics, HasSubstr("xvm_check_recovers{resource=\"d\\\"b\",answer=\"no\"} 1\n"));

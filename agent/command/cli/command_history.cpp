@@ -43,7 +43,7 @@ bool configures(const std::vector<std::string>& words) {
              word.starts_with("--discard");
     if (word.starts_with('-') || *(&word - 1) == "--reason") return false;
     if (words.front() == "set") return word.find('=') != std::string::npos;
-    return words.front() == "capacity" ||
+    return words.front() == "capacity" || words.front() == "lock-release" ||
            (words.front() == "rule" && std::ranges::count(words, "list") == 0);
   });
 }
@@ -52,7 +52,7 @@ bool configures(const std::vector<std::string>& words) {
 
 bool can_change(const std::string& name) {
   return std::ranges::count(changing, name) != 0 || name == "set" || name == "rule" ||
-         name == "capacity" || name == "definition";
+         name == "capacity" || name == "lock-release" || name == "definition";
 }
 
 std::vector<std::string> noted_words(std::vector<std::string> words) {

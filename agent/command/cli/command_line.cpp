@@ -21,6 +21,7 @@
 #include "agent/command/cli/commands/jobs.hpp"
 #include "agent/command/cli/commands/leave.hpp"
 #include "agent/command/cli/commands/lifecycle.hpp"
+#include "agent/command/cli/commands/lock_release.hpp"
 #include "agent/command/cli/commands/maintenance.hpp"
 #include "agent/command/cli/commands/migrate.hpp"
 #include "agent/command/cli/commands/nodes.hpp"
@@ -64,7 +65,7 @@ std::vector<Subcommand> add_all_commands(CLI::App& app, ServiceMain service) {
                          add_history_command,    add_examine_command,  add_rule_command,
                          add_set_command,        add_capacity_command, add_report_command,
                          add_jobs_command,       add_nodes_command,    add_guard_command,
-                         add_rebalance_command,  add_follow_command}) {
+                         add_rebalance_command,  add_follow_command,   add_lock_release_command}) {
     all.push_back(add(app));
   }
   all.push_back(add_attend_command(app, service));

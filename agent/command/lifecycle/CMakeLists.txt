@@ -11,6 +11,7 @@ xvm_room(agent_lifecycle
     host_guests.cpp
     idle_change.cpp
     live_pacemaker.cpp
+    lock_release_command.cpp
     node_cleanup.cpp
     protect_command.cpp
     protect_disks.cpp

@@ -117,6 +117,7 @@ void add_to_history(const Options& o, const Prepared& p, const Decision& d, cons
   record->at_ms = unix_time_ms();
   record->since_ms = record->at_ms - d.took_ms;
   record->booted_ms = p.booted_ms;
+  record->waited_ms = *p.waited_ms;
   if (record->subject.empty()) record->subject = o.migrate_target;
   const HistoryLog log = HistoryLog::of(p.state->folder().base());
   const bool has_service = cluster_of(o)->engine() == Engine::pacemaker &&

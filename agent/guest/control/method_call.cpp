@@ -534,6 +534,7 @@ CallResult call_method(const Options& o, const JobsBetween& between) {
   // The lock is kept in between: a stop must find this start, and end it.
   for (;;) {
     const Clock::time_point attempt = Clock::now();
+    tools.waited_ms = p.waited_ms;
     ProductionJobs jobs(tools);
     const std::unique_ptr<JobMaker> inserted = between ? between(jobs) : nullptr;
     Driver driver(setting, inserted ? *inserted : jobs, times, recorder, began);

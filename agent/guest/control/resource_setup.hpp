@@ -18,6 +18,7 @@
 #include "model/vocabulary/claim.hpp"
 #include "model/vocabulary/method.hpp"
 
+#include <atomic>
 #include <memory>
 #include <optional>
 #include <string>
@@ -98,6 +99,8 @@ struct Prepared {
   std::vector<std::string> notes{};  // for the log: what is wrong and did not matter
   std::string definition{};          // of the guest, as find_domain() found it stored
   std::uint64_t booted_ms = 0;       // of the emulator that ran here when the method began
+  std::shared_ptr<std::atomic<std::uint64_t>> waited_ms =
+      std::make_shared<std::atomic<std::uint64_t>>();  // see Tools
 };
 
 // `goes_on`: in spite of wrong settings, as a stop and a probe must.

@@ -82,6 +82,9 @@ struct Tools {
   std::string node_folder = {};  // node-local, shared by all resources: migration slots
   Method method = Method::start;
   std::function<void(const std::string&)> say = [](const std::string&) {};  // a line for the log
+  // A start adds the time for which its storage has held it up.
+  std::shared_ptr<std::atomic<std::uint64_t>> waited_ms =
+      std::make_shared<std::atomic<std::uint64_t>>();
 
   std::int64_t until_abort_ms() const;
 };

@@ -38,7 +38,9 @@ Job ProductionJobs::boot_when_ready(const Act& a, Job create) {
     const Event event = answer.event.value_or(Acted{Verb::create, {}, CallOutcome::unknown});
     return Called{std::get<Acted>(event).outcome, std::move(answer.detail)};
   };
-  create.call = [attempts = boot_attempts_, order = std::move(order), a]() -> Answer {
+  create.call = [attempts = boot_attempts_, order = std::move(order), a,
+                 waited_ms = tools_.waited_ms]() -> Answer {
+    *waited_ms = static_cast<std::uint64_t>(attempts->hindered_for().count());
     BootEnd end = attempts->boot(order);
     return {Acted{a.verb, a.node, end.called.outcome, end.hindrance, end.spares_another},
             std::move(end.called.detail)};

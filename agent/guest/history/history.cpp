@@ -31,6 +31,7 @@ struct GuestTrack {
   std::uint64_t last_estimate_ms = 0;
   std::uint64_t migration_failed_ms = 0;  // in the last period
   std::string not_held{};                 // why, in the last period
+  std::uint64_t noticed_ms = 0;           // the loss of its node, in the last period
 
   bool is(GuestState state) const { return !periods.empty() && periods.back().state == state; }
   std::string node() const { return periods.empty() ? "" : periods.back().node; }
@@ -43,7 +44,7 @@ struct GuestTrack {
     is_paused = is_impaired = is_unstarted = false;
     watchdog_ms = emulator_ended_ms = 0;
     emulators = {on};
-    migration_failed_ms = 0;
+    migration_failed_ms = noticed_ms = 0;
     not_held.clear();
   }
 };
@@ -56,7 +57,9 @@ class Chronicle {
       // Each survivor notes it. The one that has fenced speaks for all.
       const auto [known, is_new] = fencings_.try_emplace({r.subject, r.at_ms}, r);
       const std::uint64_t since_ms = std::max(known->second.since_ms, r.since_ms);
+      const std::uint64_t noticed_ms = std::max(known->second.noticed_ms, r.noticed_ms);
       if (r.node == r.actor) known->second = r;
+      known->second.noticed_ms = noticed_ms;
       known->second.since_ms = since_ms;
     }
     for (const HistoryRecord& r : records) {
@@ -125,6 +128,7 @@ class Chronicle {
       add(r, EventType::lost, cause).to = node;
       // A node without Corosync lives until it is fenced, but has no monitors.
       begin_outage(track, r.since_ms == 0 ? r.at_ms : r.since_ms, cause);
+      track.noticed_ms = r.since_ms == 0 ? 0 : r.noticed_ms;
     }
   }
 
@@ -169,7 +173,18 @@ class Chronicle {
     HistoryEvent& event =
         add(r, fails_over ? EventType::failed_over : EventType::restarted, track.cause);
     event.from = track.node();
+    if (track.noticed_ms != 0) event.parts = parts_of(track, r);
     end_outage(track, event);
+  }
+
+  // The times are of different clocks, so each is kept between its neighbours.
+  static DowntimeParts parts_of(const GuestTrack& track, const HistoryRecord& start) {
+    const std::uint64_t lost_ms = std::min(track.periods.back().from_ms, start.at_ms);
+    const std::uint64_t began_ms = std::clamp(start.since_ms, lost_ms, start.at_ms);
+    const std::uint64_t noticed_ms = std::clamp(track.noticed_ms, lost_ms, began_ms);
+    const std::uint64_t waited_ms = std::min(start.waited_ms, start.at_ms - began_ms);
+    return {noticed_ms - lost_ms, began_ms - noticed_ms, waited_ms,
+            start.at_ms - began_ms - waited_ms};
   }
 
   // Pacemaker also stops what has failed, and what a migration has left.

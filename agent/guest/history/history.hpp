@@ -4,6 +4,7 @@
 //   const History h = history_of(log.read(), {.resource = "web", .now_ms = unix_time_ms()});
 #pragma once
 
+#include "agent/guest/history/downtime_parts.hpp"
 #include "agent/guest/history/history_record.hpp"
 
 #include <cstdint>
@@ -24,7 +25,8 @@ struct HistoryEvent {
   std::string cause{};
   std::optional<std::uint64_t> downtime_ms{};
   bool is_estimate = false;
-  std::string text{};  // all of it but the time and the resource
+  std::string text{};                    // all of it but the time and the resource
+  std::optional<DowntimeParts> parts{};  // of a failover after a fencing
   // Of its record; not in the JSON.
   std::string recorder{};
   std::uint64_t serial = 0;
@@ -86,7 +88,8 @@ struct xvm::json::Shape<xvm::agent::HistoryEvent> {
                                      Field{"cause"sv, &T::cause},
                                      Field{"downtime_ms"sv, &T::downtime_ms},
                                      Field{"estimated"sv, &T::is_estimate},
-                                     Field{"text"sv, &T::text}};
+                                     Field{"text"sv, &T::text},
+                                     LaterField{"downtime_parts"sv, &T::parts}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::Period> {

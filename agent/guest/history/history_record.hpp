@@ -80,6 +80,8 @@ struct HistoryRecord {
   std::optional<std::uint64_t> paused_ms{};  // by a migration
   std::vector<std::string> words{};          // of a command, without "xvm"
   std::string reason{};                      // with which an action has failed, as in the manual
+  std::uint64_t waited_ms = 0;               // of `started`: for its storage
+  std::uint64_t noticed_ms = 0;              // of `fenced`: when this node saw the other one lost
   std::uint64_t serial = 0;                  // its place in its log; not in the JSON
 
   friend bool operator==(const HistoryRecord&, const HistoryRecord&) = default;
@@ -103,5 +105,7 @@ struct xvm::json::Shape<xvm::agent::HistoryRecord> {
                                      LaterField{"booted_ms"sv, &T::booted_ms},
                                      LaterField{"paused_ms"sv, &T::paused_ms},
                                      LaterField{"words"sv, &T::words},
-                                     LaterField{"reason"sv, &T::reason}};
+                                     LaterField{"reason"sv, &T::reason},
+                                     LaterField{"waited_ms"sv, &T::waited_ms},
+                                     LaterField{"noticed_ms"sv, &T::noticed_ms}};
 };

@@ -69,8 +69,17 @@ std::string sentence_of(const HistoryEvent& e) {
   if (e.type == EventType::command) return e.cause;
   std::string sentence = happening_of(e) + (e.cause.empty() ? "" : ": " + e.cause);
   if (!e.downtime_ms) return sentence;
-  return fmt::format("{}; {} for {}{}", sentence, e.type == EventType::migrated ? "paused" : "down",
-                     e.is_estimate ? "about " : "", duration_text(*e.downtime_ms));
+  return fmt::format("{}; {} for {}{}{}", sentence,
+                     e.type == EventType::migrated ? "paused" : "down",
+                     e.is_estimate ? "about " : "", duration_text(*e.downtime_ms),
+                     e.parts ? " (" + parts_text(*e.parts) + ")" : "");
+}
+
+std::string parts_text(const DowntimeParts& parts) {
+  const auto seconds = [](std::uint64_t ms) { return (ms + 500) / 1'000; };
+  return fmt::format("detection {} s, fencing {} s, storage {} s, start {} s",
+                     seconds(parts.detection_ms), seconds(parts.fencing_ms),
+                     seconds(parts.storage_ms), seconds(parts.start_ms));
 }
 
 std::string duration_text(std::uint64_t ms) {

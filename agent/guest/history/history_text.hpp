@@ -11,6 +11,7 @@ namespace xvm::agent {
 
 // "failed over from n1 to n2: n1 was fenced; down for about 31.4 s"
 std::string sentence_of(const HistoryEvent& event);
+std::string parts_text(const DowntimeParts& parts);
 
 // "45 ms", "31.4 s", "12 min 5 s", "3 h 20 min"
 std::string duration_text(std::uint64_t ms);

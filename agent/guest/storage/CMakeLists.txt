@@ -9,6 +9,7 @@ xvm_room(agent_storage
     evacuation_lock.cpp
     guest_storage.cpp
     image_access.cpp
+    mounts.cpp
     storage_advice.cpp
     storage_report.cpp
     store_watch.cpp

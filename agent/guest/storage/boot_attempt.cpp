@@ -56,9 +56,15 @@ void BootAttempts::tell(const BootOrder& order, const Hindrance& now) {
   if (std::exchange(told_, now.text) != now.text && order.tell) order.tell(now);
 }
 
+std::chrono::milliseconds BootAttempts::hindered_for() const {
+  const auto now = std::chrono::steady_clock::now();
+  return std::chrono::duration_cast<std::chrono::milliseconds>(now - hindered_since_.value_or(now));
+}
+
 BootEnd BootAttempts::boot(const BootOrder& order) {
   const std::string definition = order.own->dump_definition(order.key).definition;
-  auto end = std::chrono::steady_clock::now() + order.patience;
+  const auto began = std::chrono::steady_clock::now();
+  auto end = began + order.patience;
   Hindrance found = look(order, definition);
   if (!found.forbids_boot) {
     Called created = order.create();
@@ -72,6 +78,7 @@ BootEnd BootAttempts::boot(const BootOrder& order) {
       return {std::move(created)};
     }
   }
+  if (!hindered_since_) hindered_since_ = began;
   BootEnd hindered{{CallOutcome::refused, found.text}, found.reason};
   tell(order, found);
   const bool is_spared = (found.reason == Reason::mirror_behind && !order.peers.empty()) ||

@@ -12,6 +12,7 @@
 #include <future>
 #include <map>
 #include <memory>
+#include <optional>
 #include <vector>
 
 namespace xvm::agent {
@@ -35,6 +36,8 @@ struct BootOrder {
 class BootAttempts {
  public:
   BootEnd boot(const BootOrder& order);
+  // Since the first try that was hindered began.
+  std::chrono::milliseconds hindered_for() const;
 
  private:
   Hindrance look(const BootOrder& order, const std::string& definition);
@@ -45,6 +48,7 @@ class BootAttempts {
   std::future<Hindrance> looking_;
   std::map<std::size_t, std::future<bool>> reading_;  // by peer
   std::string told_;
+  std::optional<std::chrono::steady_clock::time_point> hindered_since_;
 };
 
 }  // namespace xvm::agent

@@ -1,4 +1,5 @@
 #include "agent/guest/storage/storage_advice.hpp"
+#include "agent/guest/storage/mounts.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -6,7 +7,6 @@
 
 #include <filesystem>
 #include <fstream>
-#include <sstream>
 
 namespace xvm::agent {
 namespace {
@@ -46,31 +46,6 @@ void advise_on_drivers(const StorageSetup& setup, AllAdvice& all) {
                      to_text(setup.on_io_error),
                      only_when_full ? "only full storage" : "no I/O error", policy, disk)});
   }
-}
-
-struct MountEntry {
-  std::string point{};
-  std::string type{};
-  std::string options{};
-
-  bool has(std::string_view option) const {
-    return fmt::format(",{},", options).find(fmt::format(",{},", option)) != std::string::npos;
-  }
-};
-
-MountEntry mount_of(const std::string& path, const std::string& root) {
-  std::error_code unresolved;
-  const std::string real = std::filesystem::weakly_canonical(path, unresolved);
-  MountEntry best;
-  std::ifstream mounts(root + "/proc/mounts");
-  for (std::string line; std::getline(mounts, line);) {
-    MountEntry m;
-    std::string source;
-    std::istringstream(line) >> source >> m.point >> m.type >> m.options;
-    const bool holds = m.point == "/" || (unresolved ? path : real).starts_with(m.point + "/");
-    if (holds && m.point.size() >= best.point.size()) best = std::move(m);
-  }
-  return best;
 }
 
 void advise_on_nfs(const MountEntry& m, AllAdvice& all) {
@@ -137,15 +112,6 @@ void advise_on_hook(const std::string& root, AllAdvice& all) {
 }
 
 }  // namespace
-
-std::string nfs_server_of(const std::string& path, const std::string& root) {
-  const MountEntry mount = mount_of(path, root);
-  std::istringstream options(mount.type.starts_with("nfs") ? mount.options : "");
-  for (std::string option; std::getline(options, option, ',');) {
-    if (option.starts_with("addr=")) return option.substr(option.find('=') + 1);
-  }
-  return {};
-}
 
 std::vector<StorageAdvice> advise_on_storage(const StorageSetup& setup) {
   AllAdvice all;

@@ -27,7 +27,4 @@ struct StorageSetup {
 
 std::vector<StorageAdvice> advise_on_storage(const StorageSetup& setup);
 
-// The address of the server that has the file. Empty: it is not on NFS.
-std::string nfs_server_of(const std::string& path, const std::string& root = "");
-
 }  // namespace xvm::agent

@@ -1,4 +1,7 @@
 #include "agent/guest/storage/storage_advice.hpp"
+#include <filesystem>
+#include <fstream>
+#include "agent/guest/storage/mounts.hpp"
 #include "agent/guest/storage/testing/drbd.hpp"
 
 namespace xvm::agent {
@@ -48,8 +51,13 @@ TEST_F(Advice, NamesMountsThatKeepLocksOrLoseWrites) {
 
 TEST_F(Advice, KnowsTheServerOfAMount) {
   on_mount("vers=4.2,clientaddr=192.0.2.2,addr=192.0.2.1");
-  EXPECT_EQ(nfs_server_of("/vms/web.img", at(".")), "192.0.2.1");
-  EXPECT_EQ(nfs_server_of("/srv/web.img", at(".")), "");
+  EXPECT_EQ(nfs_server_of("/vms/web.img", at(".")).address, "192.0.2.1");
+  std::filesystem::create_directories(at("proc/self"));
+  std::ofstream(at("proc/self/mountstats"))
+      << "device a:/b mounted on /b with fstype nfs4\n\tnfsv4:\tlease_time=60,lease_expired=0\n"
+         "device a:/v mounted on /vms with fstype nfs4\n\tnfsv4:\tlease_time=15,lease_expired=0\n";
+  EXPECT_EQ(nfs_server_of("/vms/web.img", at(".")).lease_s, 15);
+  EXPECT_EQ(nfs_server_of("/srv/web.img", at(".")).address, "");
 }
 
 TEST_F(Advice, NamesWhatADrbdResourceLacks) {

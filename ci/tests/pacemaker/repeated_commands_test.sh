@@ -50,6 +50,8 @@ configures() {
   changes_once rule remove prefer web N1
   changes_once capacity on --reserve '1 GiB'
   changes_once capacity off
+  changes_once lock-release on
+  changes_once lock-release off
   mkdir "$XVM_LAB/cluster/records"
   changes_once records web --in "$XVM_LAB/cluster/records"
   changes_once records web --in cluster
@@ -90,7 +92,7 @@ has_tried_all() {
 }
 check 'protect and take-over' protects
 check 'migrate, drain, undrain and rebalance' moves
-check 'set, rule, capacity and records' configures
+check 'set, rule, capacity, lock-release and records' configures
 check 'edit, adopt, reconcile, stop, definition and start' defines
 check 'maintenance and shutdown' leaves_alone
 check 'release and forget' removes

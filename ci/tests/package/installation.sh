@@ -3,7 +3,7 @@
 
 # Section 12 of the design, and what the agent adds.
 INSTALLED=(
-  bin/control_xvm bin/drbd-hook bin/functions bin/ppkssh bin/xvm bin/xvm_toolstack
+  bin/control_xvm bin/drbd-hook bin/functions bin/nfs-locks bin/ppkssh bin/xvm bin/xvm_toolstack
   etc/config etc/debug etc/SUNW.xvm etc/SUNW.xvm.sungds
   util/xvm_config util/xvm_register
   man/man5/xvm_config.5 man/man7/ocf_ha-xvm_guest.7
@@ -104,7 +104,9 @@ step_installation() {
       bin/functions | etc/* | man/* | LICENSE | util/xvm_config)
         same "mode of $file" '644 root:root' "$(mode_of "$TOP/$file")"
         ;;
-      bin/drbd-hook) same "mode of $file" '755 root:root' "$(mode_of "$TOP/$file")" ;;
+      bin/drbd-hook | bin/nfs-locks)
+        same "mode of $file" '755 root:root' "$(mode_of "$TOP/$file")"
+        ;;
       *)
         same "mode of $file" '755 root:root' "$(mode_of "$TOP/$file")"
         check "has no symbols: $file" is_stripped "$TOP/$file"

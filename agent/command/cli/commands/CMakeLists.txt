@@ -21,6 +21,7 @@ xvm_room(agent_cli_commands
     jobs.cpp
     leave.cpp
     lifecycle.cpp
+    lock_release.cpp
     maintenance.cpp
     migrate.cpp
     nodes.cpp

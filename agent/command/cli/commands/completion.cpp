@@ -64,7 +64,8 @@ Candidates operands_of(const std::string& command, std::size_t given) {
   if (command == "migrate" && given > 0) return given == 1 ? known_nodes() : Candidates{};
   if (command == "maintenance" && given == 1) return {"on", "off"};
   if (is_among(command, {"drain", "undrain"})) return given == 0 ? known_nodes() : Candidates{};
-  if (command == "capacity") return given == 0 ? Candidates{"on", "off"} : Candidates{};
+  if (is_among(command, {"capacity", "lock-release"}))
+    return given == 0 ? Candidates{"on", "off"} : Candidates{};
   if (command == "rule" && given == 0) return {"list", "add", "remove"};
   if (command == "rule") return given == 1 ? rule_kinds() : all_resources();
   if (command == "protect") return local_domains();

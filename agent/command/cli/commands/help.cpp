@@ -29,6 +29,7 @@ constexpr std::array help_lines{
     HelpLine{"Nodes", "drain, undrain", "Migrate all guests away from a node, and back"},
     HelpLine{"", "plan, capacity", "Predict a drain; keep within the nodes' memory"},
     HelpLine{"Setup", "certificates", "Set up or renew libvirt's TLS on all nodes"},
+    HelpLine{"", "lock-release", "Spare a failover the wait for NFS or Ceph locks"},
     HelpLine{"", "take-over", "Convert VirtualDomain resources without a restart"},
     HelpLine{"", "template, records", "Print recommended settings; move ownership records"},
     HelpLine{"Repair", "adopt, reconcile", "Claim a guest started by hand; finish a migration"},

@@ -1,0 +1,115 @@
+#include "agent/cluster/locks/lock_report.hpp"
+
+#include "agent/cluster/ocf/fencing_review.hpp"
+#include "agent/hypervisor/rbd_image.hpp"
+#include "agent/pacemaker/cib_edit.hpp"
+#include "agent/pacemaker/cib_values.hpp"
+#include "agent/system/files/wall_time.hpp"
+#include "agent/system/process/deadline.hpp"
+#include "model/text/json_parse.hpp"
+
+#include <algorithm>
+#include <thread>
+
+namespace xvm::agent {
+namespace {
+
+PrivateAttribute rehearsal_attribute() { return PrivateAttribute("ha-xvm-lock-rehearsal"); }
+
+// From Pacemaker 2.1.7 on, some of these are times.
+bool is_set(pugi::xml_node state, const char* name) {
+  return pacemaker::is_true(state.attribute(name).value()) || state.attribute(name).as_llong() > 0;
+}
+
+}  // namespace
+
+storage::Sessions LockReport::sessions() const {
+  storage::Sessions all;
+  for (const StoreReport& one : stores) {
+    if (!one.sessions.empty()) all[one.store] = {one.sessions.begin(), one.sessions.end()};
+  }
+  return all;
+}
+
+PrivateAttribute lock_attribute() { return PrivateAttribute("ha-xvm-lock-sessions"); }
+
+LockReports read_lock_reports() {
+  LockReports all;
+  for (const NodeValue& one : lock_attribute().read().all) {
+    if (auto report = json::parse<LockReport>(one.value)) all[one.node] = std::move(*report);
+  }
+  return all;
+}
+
+std::vector<std::string> requested_rehearsals() {
+  std::vector<std::string> requests;
+  for (NodeValue& one : rehearsal_attribute().read().all) requests.push_back(std::move(one.value));
+  std::ranges::sort(requests);
+  return requests;
+}
+
+LockReports rehearse_lock_release(const std::set<std::string>& nodes,
+                                  std::chrono::seconds timeout) {
+  const std::string request = std::to_string(unix_time_ms());
+  (void)rehearsal_attribute().write(request);
+  for (const Deadline end = in_seconds(timeout.count());;) {
+    std::this_thread::sleep_for(std::chrono::milliseconds(200));
+    LockReports reports = read_lock_reports();
+    std::erase_if(reports, [&](const auto& one) {
+      return std::ranges::count(one.second.rehearsals, request) == 0;
+    });
+    const auto has_answered = [&](const std::string& node) { return reports.contains(node); };
+    if (std::ranges::all_of(nodes, has_answered) || has_passed(end)) return reports;
+  }
+}
+
+std::map<std::string, storage::HostPresence> presence_of_hosts(pugi::xml_node cib) {
+  using enum storage::HostPresence;
+  using pacemaker::attribute_of;
+  std::map<std::string, storage::HostPresence> all;
+  for (const pugi::xml_node state : cib.child("status").children("node_state")) {
+    const bool has_joined = is_set(state, "remote_node") || attribute_of(state, "join") == "member";
+    const bool is_clean = is_set(state, "node_fenced") || attribute_of(state, "expected") == "down";
+    all[state.attribute("uname").value()] =
+        is_set(state, "in_ccm") ? (has_joined ? member : uncertain) : (is_clean ? down : uncertain);
+  }
+  return all;
+}
+
+std::vector<LockTrouble> lock_troubles(pugi::xml_node configuration, const LockReports& reports,
+                                       const std::set<std::string>& nodes) {
+  const LockSettings settings = read_lock_settings(configuration);
+  std::vector<LockTrouble> troubles;
+  for (const std::string& node : settings.is_on() ? nodes : std::set<std::string>()) {
+    const std::string doubt =
+        pacemaker::doubt_of_power_off(configuration, node, settings.power_agents);
+    if (!doubt.empty()) troubles.push_back({node, "its locks are not released: " + doubt});
+    const auto report = reports.find(node);
+    if (report == reports.end()) {
+      troubles.push_back(
+          {node, "it takes no part in the release of locks: upgrade or start its service ha-xvm"});
+      continue;
+    }
+    for (const StoreReport& one : report->second.stores) {
+      if (one.trouble.empty()) continue;
+      troubles.push_back({node, fmt::format("the release of locks on {} does not work: {}",
+                                            name_of_image(one.store), one.trouble)});
+    }
+  }
+  return troubles;
+}
+
+bool would_release(pugi::xml_node configuration, const LockReports& reports,
+                   const std::string& host, const std::string& store) {
+  const LockSettings settings = read_lock_settings(configuration);
+  const auto can_release = [&](const auto& other) {
+    return other.first != host && std::ranges::any_of(other.second.stores, [&](const auto& one) {
+             return one.store == store && one.trouble.empty();
+           });
+  };
+  return settings.is_on() && reports.contains(host) &&
+         reports.at(host).sessions().contains(store) && std::ranges::any_of(reports, can_release) &&
+         pacemaker::doubt_of_power_off(configuration, host, settings.power_agents).empty();
+}
+
+}  // namespace xvm::agent
