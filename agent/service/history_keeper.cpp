@@ -120,7 +120,7 @@ class HistoryKeeper {
     const auto is_silent = [&](const auto& link) {
       return link.second.signs().silence_ms(now_ms) > 0;
     };
-    if (std::ranges::none_of(links_, is_silent) || !crm_.live) return;
+    if ((noticed_ms_.empty() && std::ranges::none_of(links_, is_silent)) || !crm_.live) return;
     const auto copy = crm_.live->read(in_seconds(1)).copy;
     if (!copy) return;
     for (const auto& [node, presence] : presence_of_hosts(copy->document.child("cib"))) {

@@ -99,7 +99,7 @@ class Lab:
         other = "n2" if dead == "n1" else "n1"
         estimate_s = self.estimate_s() if guest == "ours" else float("nan")
         # The survivor learns of the guest's sessions meanwhile.
-        self.steps("on n1 sync; on n2 sync; sleep 10")
+        self.steps("on n1 sync; on n2 sync; sleep 15")
         self.run("kill", dead)
         lost = time.time()
         parts = None

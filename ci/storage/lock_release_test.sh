@@ -50,7 +50,7 @@ prepare() {
   SESSION=$(sessions_of "$DEAD")
   is_alive "$SESSION"
   on "$DEAD" sync
-  sleep 8 # for the survivor's next look
+  sleep 35 # until the survivor counts these sessions
 }
 lose_power() {
   BEGAN=$(date +%s.%N)

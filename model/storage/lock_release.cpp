@@ -19,7 +19,10 @@ std::vector<FencingAttempt> attempts_on(const std::string& host, std::vector<Fen
 
 bool LockRelease::needs_note(const std::string& name, const SeenHost& host,
                              std::int64_t uptime_s) const {
-  if (host.presence != HostPresence::member || host.sessions.empty()) return false;
+  const auto since = member_since_s_.find(name);
+  if (host.presence != HostPresence::member || host.sessions.empty() ||
+      since == member_since_s_.end() || uptime_s < since->second + fencer_sync_s)
+    return false;
   const auto note = notes_.find(name);
   return note == notes_.end() || note->second.sessions != host.sessions ||
          note->second.down_since_s || uptime_s >= note->second.uptime_s + note_again_s;
@@ -49,7 +52,12 @@ bool LockRelease::has_lost_power(const Note& note, std::vector<FencingAttempt> a
 
 std::vector<Release> LockRelease::look(const LockSight& sight) {
   std::erase_if(notes_, [&](const auto& note) { return !sight.hosts.contains(note.first); });
+  std::erase_if(member_since_s_, [&](const auto& one) {
+    const auto host = sight.hosts.find(one.first);
+    return host == sight.hosts.end() || host->second.presence != HostPresence::member;
+  });
   for (const auto& [name, host] : sight.hosts) {
+    if (host.presence == HostPresence::member) member_since_s_.try_emplace(name, sight.uptime_s);
     const std::vector<FencingAttempt> attempts =
         sight.fencings ? attempts_on(name, *sight.fencings) : std::vector<FencingAttempt>();
     // A fencing that is under way may have ended the boot before this one.

@@ -57,6 +57,9 @@ struct Release {
   friend bool operator==(const Release&, const Release&) = default;
 };
 
+// A node learns of the fencings that are under way some seconds after it, or another one, has
+// joined. So sessions count only once their host has been seen as a member for this long.
+inline constexpr std::int64_t fencer_sync_s = 30;
 // Every lease has ended by itself long before.
 inline constexpr std::int64_t release_for_s = 180;
 
@@ -90,6 +93,7 @@ class LockRelease {
   static bool has_lost_power(const Note& note, std::vector<FencingAttempt> attempts);
 
   std::map<std::string, Note> notes_;
+  std::map<std::string, std::int64_t> member_since_s_;
   std::vector<Due> due_;
   std::vector<std::string> kept_;
 };

@@ -11,7 +11,10 @@ using testing::IsEmpty;
 // n1 is a member, and has a session. Which releases are safe is for the seeds of sim/locks.
 class LocksOfN1 : public testing::Test {
  protected:
-  LocksOfN1() { look(); }
+  LocksOfN1() {
+    look();
+    look(fencer_sync_s);
+  }
   std::vector<Release> look(std::int64_t later_s = 1) {
     sight.wall_s += later_s;
     sight.uptime_s += later_s;

@@ -56,9 +56,12 @@ class LockWorld {
                                            &W::clean_history,
                                            &W::set_clock_back,
                                            &W::wait};
+    // Each run leaves some kinds out, or they would cut every long story short.
+    const std::uint64_t left_out = random_() & random_();
     for (int step = 0; step < 400; ++step) {
       pass(static_cast<std::int64_t>(random_() % 3));
-      (this->*events.at(random_() % events.size()))();
+      const std::size_t kind = random_() % events.size();
+      if ((left_out >> kind) % 2 == 0) (this->*events.at(kind))();
     }
     fail_plainly();
     return run_;
@@ -68,8 +71,15 @@ class LockWorld {
   void pass(std::int64_t s) {
     wall_s_ += s;
     uptime_s_ += s;
+    // Only the records of finished fencings can be later still.
+    if (Attempt* open = open_attempt(); open != nullptr && uptime_s_ >= synced_by_s_)
+      open->is_synced = true;
   }
-  void wait() { pass(30); }
+  void wait() {
+    look();
+    pass(30);
+    look();
+  }
   // With a late history too, nothing could tell an old record from a new one.
   void set_clock_back() { wall_s_ -= has_bad_clock_ ? 100 : 0; }
 
@@ -113,6 +123,7 @@ class LockWorld {
     Attempt* attempt = open_attempt();
     if (attempt == nullptr || !attempt->has_acted) return;
     attempt->has_answered = true;
+    attempt->is_synced = true;
     attempt->record = {host, FencingEnd::by_device, wall_s_};
     go_down();
     pass(1);
@@ -137,7 +148,8 @@ class LockWorld {
   }
   void restart_survivor() {
     release_ = {};
-    for (Attempt& one : attempts_) one.is_synced = has_bad_clock_ || !one.has_answered;
+    synced_by_s_ = uptime_s_ + 20;
+    for (Attempt& one : attempts_) one.is_synced = has_bad_clock_;
   }
   void sync_history() {
     for (Attempt& one : attempts_) one.is_synced = true;
@@ -161,9 +173,10 @@ class LockWorld {
     storage::SeenHost seen{presence_,
                            device_cuts_power_ || flaw_ == LockFlaw::any_device_cuts_power};
     if (!published_.empty()) seen.sessions[server] = {published_};
-    storage::LockSight sight{.hosts = {{host, seen}},
-                             .wall_s = flaw_ == LockFlaw::age_of_record_ignored ? 0 : wall_s_,
-                             .uptime_s = uptime_s_};
+    storage::LockSight sight{
+        .hosts = {{host, seen}},
+        .wall_s = flaw_ == LockFlaw::age_of_record_ignored ? 0 : wall_s_,
+        .uptime_s = uptime_s_ * (flaw_ == LockFlaw::sync_not_awaited ? 30 : 1)};
     if (release_.needs_fencings(sight)) sight.fencings = history();
     for (const storage::Release& due : release_.look(sight)) {
       if (std::ranges::count(requests_, due) == 0) requests_.push_back(due);
@@ -187,11 +200,11 @@ class LockWorld {
   void fail_plainly() {
     act();
     answer();
-    sync_history();
     device_cuts_power_ = true;
     go_down();
     for (const auto step : {&LockWorld::boot, &LockWorld::join, &LockWorld::publish})
       (this->*step)();
+    look();
     pass(61);
     look();
     const std::string lost = session_;
@@ -208,6 +221,7 @@ class LockWorld {
   const bool has_bad_clock_;
   std::int64_t wall_s_ = 1'000'000;
   std::int64_t uptime_s_ = 1;
+  std::int64_t synced_by_s_ = 0;
   int boots_ = 0;
   std::string session_;  // of the host's present boot; empty: it is off
   std::string published_;

@@ -15,6 +15,7 @@ enum class LockFlaw : std::uint8_t {
   pending_fencing_unseen,
   failed_fencing_unseen,
   age_of_record_ignored,
+  sync_not_awaited,
   whole_host_released,
 };
 

@@ -7,7 +7,7 @@
 namespace xvm::sim {
 namespace {
 
-constexpr std::uint64_t seeds = 5'000;
+constexpr std::uint64_t seeds = 30'000;
 
 TEST(LockSeeds, ReleaseTheLocksOfADeadHostAndOfNoLiveOne) {
   int releases = 0;

@@ -99,7 +99,7 @@ bool confirms_power_off(const CibValues& device, const std::set<std::string>& po
   const bool is_known =
       (is_bmc(device) && type.starts_with("fence_")) ||
       matches_pattern(
-          "^fence_(apc|apc_snmp|aws|azure_arm|bladecenter|cisco_ucs|eaton_snmp|emerson|eps|gce|"
+          "^fence_(apc|apc_snmp|aws|azure_arm|bladecenter|cisco_ucs|eaton_snmp|emerson|eps|"
           "hpblade|ibmblade|intelmodular|ipdu|lpar|netio|pve|raritan|rhevm|tripplite_snmp|virsh|"
           "vmware_rest|vmware_soap|wti)$",
           type);

@@ -102,8 +102,9 @@ std::string list_of_downtimes(const CheckReport& report) {
       names.push_back(guest->resource);
       if (guest->downtime->total_ms > longest.total_ms) longest = *guest->downtime;
     }
-    list += fmt::format("  {}: {} s ({})\n", text::one_line(some_of(names)),
-                        (longest.total_ms + 500) / 1'000, parts_text(longest.parts));
+    list += fmt::format("  {}: {}{} s ({})\n", text::one_line(some_of(names)),
+                        names.size() > 1 ? "up to " : "", (longest.total_ms + 500) / 1'000,
+                        parts_text(longest.parts));
     if (!told.insert(longest.remedy).second) continue;
     list += fmt::format("    {} takes longest: {}\n", xvm::to_text(longest.largest),
                         text::one_line(longest.remedy));

@@ -1,6 +1,7 @@
 #include "agent/command/lifecycle/lock_release_command.hpp"
 
 #include "agent/cluster/locks/session_answer.hpp"
+#include "agent/cluster/ocf/fencing_review.hpp"
 #include "agent/cluster/survey/known_resources.hpp"
 #include "agent/command/lifecycle/definition_command.hpp"
 #include "agent/command/status/guest_places.hpp"
@@ -58,9 +59,13 @@ Checked<KnownNfsServer, std::string> meet_server(const std::string& host) {
   return KnownNfsServer{host, type + " " + key};
 }
 
-// By address, the names of those that have a disk of one of these guests.
-std::map<std::string, std::string> nfs_servers_of(const ResourceNames& guests) {
-  std::map<std::string, std::string> servers;
+struct LeasingStorage {
+  std::map<std::string, std::string> nfs_hosts{};  // by address
+  bool has_ceph = false;
+};
+
+LeasingStorage leasing_storage_of(const ResourceNames& guests) {
+  LeasingStorage found;
   for (const std::string& guest : guests) {
     Options o;
     o.resource = guest;
@@ -70,10 +75,11 @@ std::map<std::string, std::string> nfs_servers_of(const ResourceNames& guests) {
     const std::string definition = obey_definition_order(*places, {}).definition;
     for (const std::string& path : storage_of(definition, *places->at(places->self)).written) {
       const NfsServer server = nfs_server_of(path);
-      if (server.lease_s != 0) servers[server.address] = server.host;
+      if (server.lease_s != 0) found.nfs_hosts[server.address] = server.host;
     }
+    found.has_ceph |= !rbd_images_written_by(definition).empty();
   }
-  return servers;
+  return found;
 }
 
 std::set<std::string> hosts_in(const CrmStatus& status) {
@@ -113,9 +119,12 @@ Outcome switch_lock_release_on(const std::vector<std::string>& power_agents,
   LockSettings settings = read_lock_settings(operation.cib().child("configuration"));
   if (!settings.is_on()) settings.cluster_id = fmt::format("{:08x}", std::random_device()());
   settings.power_agents.insert(power_agents.begin(), power_agents.end());
-  std::map<std::string, std::string> hosts = nfs_servers_of(operation.guests());
+  LeasingStorage storage = leasing_storage_of(operation.guests());
+  std::map<std::string, std::string>& hosts = storage.nfs_hosts;
   for (const auto& [address, server] : settings.nfs_servers)
     hosts.try_emplace(address, server.host);
+  if (hosts.empty() && !storage.has_ceph)
+    return {.summary = "No protected guest has a disk on NFS 4 or Ceph here: nothing was changed."};
   for (const auto& [address, host] : hosts) {
     const auto server = meet_server(host);
     if (!server) return {.error = server.error() + "; nothing was changed"};
@@ -125,8 +134,17 @@ Outcome switch_lock_release_on(const std::vector<std::string>& power_agents,
   }
   Outcome& outcome = operation.outcome;
   operation.configure([&](const CibSnapshot&) { return edits_for(settings); });
-  if (!outcome.error.empty() || order.is_dry_run) return outcome;
+  if (!outcome.error.empty()) return outcome;
   const std::set<std::string> nodes = hosts_in(operation.cluster());
+  for (const CrmNode& node : operation.cluster().nodes) {
+    if (node.can_be_hypervisor && !nodes.contains(node.name) && !hosts.empty())
+      outcome.warnings.push_back(node.name + " is offline: repeat this command when it is back");
+    const std::string doubt = pacemaker::doubt_of_power_off(operation.cib().child("configuration"),
+                                                            node.name, settings.power_agents);
+    if (order.is_dry_run && nodes.contains(node.name) && !doubt.empty())
+      outcome.warnings.push_back(node.name + ": its locks would not be released: " + doubt);
+  }
+  if (order.is_dry_run) return outcome;
   // The first reports have the nodes' keys.
   if (!hosts.empty()) admit_nodes(settings, rehearse_lock_release(nodes, report_timeout), outcome);
   if (!outcome.error.empty() || order.does_not_wait) return outcome;
@@ -156,7 +174,7 @@ Outcome switch_lock_release_off(const OperationOrder& order) {
     outcome.warnings.push_back(fmt::format("{}. To remove the nodes' keys, run there: {}",
                                            refusal_of_server(server.host, run), command));
   }
-  outcome.summary = "The release of locks is off: a failover waits for the dead host's lease.";
+  outcome.summary = "The release of locks is off.";
   return outcome;
 }
 

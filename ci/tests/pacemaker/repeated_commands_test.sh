@@ -50,8 +50,8 @@ configures() {
   changes_once rule remove prefer web N1
   changes_once capacity on --reserve '1 GiB'
   changes_once capacity off
-  changes_once lock-release on
-  changes_once lock-release off
+  changes_nothing lock-release on
+  changes_nothing lock-release off
   mkdir "$XVM_LAB/cluster/records"
   changes_once records web --in "$XVM_LAB/cluster/records"
   changes_once records web --in cluster
