@@ -50,6 +50,7 @@ xvm_room(model
     placement/overfill.cpp
     placement/priority.cpp
     placement/rule.cpp
+    placement/stickiness.cpp
     methods/settling.cpp
     methods/examination.cpp
     methods/findings.cpp
@@ -107,6 +108,7 @@ xvm_test(model_placement_test
     placement/overfill_test.cpp
     placement/priority_test.cpp
     placement/rule_test.cpp
+    placement/stickiness_test.cpp
   LINKS xvm_model)
 
 xvm_test(model_jobs_test

@@ -11,7 +11,7 @@ xvm_room(agent_crm
     client.cpp
     crm_mon.cpp
     dependencies.cpp
-    derived_priority.cpp
+    derived_meta.cpp
     first_looks.cpp
     guest_hold.cpp
     hold_graph.cpp
@@ -45,6 +45,7 @@ xvm_test(agent_crm_test
     client_test.cpp
     crm_mon_test.cpp
     dependencies_test.cpp
+    derived_meta_contract_test.cpp
     first_looks_test.cpp
     guest_hold_test.cpp
     job_mark_test.cpp

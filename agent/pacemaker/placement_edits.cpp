@@ -2,7 +2,7 @@
 
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
-#include "agent/pacemaker/derived_priority.hpp"
+#include "agent/pacemaker/derived_meta.hpp"
 #include "agent/pacemaker/rule_influence.hpp"
 #include "agent/pacemaker/rules.hpp"
 #include "model/placement/fallback.hpp"
@@ -69,6 +69,39 @@ void write_fallback(pugi::xml_node constraints, const placement::Attribute& a) {
   if (a.value.empty()) constraints.remove_child(location);
 }
 
+void write_attributes(pugi::xml_node configuration,
+                      const std::vector<placement::Attribute>& attributes) {
+  const pugi::xml_node constraints = configuration.child("constraints");
+  if (attributes.empty()) return;
+  std::map<std::string_view, pugi::xml_node> resources;
+  for (const pugi::xpath_node& found :
+       configuration.select_nodes("resources//primitive | resources/template | resources/group"))
+    resources[attribute_of(found.node(), "id")] = found.node();
+  for (const placement::Attribute& a : attributes) {
+    const auto set = [&](const char* sets) {
+      set_pair(resources[a.owner], sets, a.owner + "-" + sets, a.name, a.value);
+    };
+    switch (a.section) {
+      case Section::parameter: set("instance_attributes"); break;
+      case Section::need: set("utilization"); break;
+      case Section::meta: set_meta(resources[a.owner], a.name, a.value); break;
+      case Section::derived_priority:
+        write_derived_priority(resources[a.owner], a.name, a.value);
+        break;
+      case Section::derived_stickiness:
+        write_derived_stickiness(resources[a.owner], a.name, a.value);
+        break;
+      case Section::timeout: write_timeout(resources[a.owner], a); break;
+      case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
+      case Section::fallback: write_fallback(constraints, a); break;
+      case Section::influence:
+        remove_influence(constraints.find_child_by_attribute("id", a.owner.c_str()));
+        break;
+      case Section::option: write_option(configuration, a);
+    }
+  }
+}
+
 }  // namespace
 
 placement::Amounts utilization_at(pugi::xml_node configuration, pugi::xml_node owner) {
@@ -88,36 +121,18 @@ void write_edits(pugi::xml_node configuration, const placement::Edits& edits) {
     write_rule(constraints, rule, edits.outweighs_stickiness);
     if (edits.outweighs_stickiness) continue;
     if (rule.must_lack_influence()) remove_influence(constraints.last_child());
-    // A rule that replaces itself changes nothing.
-    if (const pugi::xml_node old = removed[rule.id]; old && !rule.is_mandatory)
+    // Pacemaker may reject crm_diff's patch for an element that has moved.
+    if (const pugi::xml_node old = removed[rule.id])
       constraints.insert_move_before(constraints.last_child(), old);
   }
   for (const auto& [id, old] : removed) constraints.remove_child(old);
-  if (edits.attributes.empty()) return;
-  std::map<std::string_view, pugi::xml_node> resources;
-  for (const pugi::xpath_node& found :
-       configuration.select_nodes("resources//primitive | resources/template | resources/group"))
-    resources[attribute_of(found.node(), "id")] = found.node();
-  for (const placement::Attribute& a : edits.attributes) {
-    const auto set = [&](const char* sets) {
-      set_pair(resources[a.owner], sets, a.owner + "-" + sets, a.name, a.value);
-    };
-    switch (a.section) {
-      case Section::parameter: set("instance_attributes"); break;
-      case Section::need: set("utilization"); break;
-      case Section::meta: set_meta(resources[a.owner], a.name, a.value); break;
-      case Section::derived_priority:
-        write_derived_priority(resources[a.owner], a.name, a.value);
-        break;
-      case Section::timeout: write_timeout(resources[a.owner], a); break;
-      case Section::capacity: write_capacity(configuration.child("nodes"), a); break;
-      case Section::fallback: write_fallback(constraints, a); break;
-      case Section::influence:
-        remove_influence(constraints.find_child_by_attribute("id", a.owner.c_str()));
-        break;
-      case Section::option: write_option(configuration, a);
-    }
-  }
+  write_attributes(configuration, edits.attributes);
+  // In the same change, since Pacemaker would act on the chain at once.
+  const bool changes_chains =
+      !edits.added_rules.empty() || !edits.removed_rules.empty() ||
+      std::ranges::count(edits.attributes, "resource-stickiness", &placement::Attribute::name) > 0;
+  if (changes_chains && !edits.outweighs_stickiness)
+    write_attributes(configuration, derive_stickiness(read_stickinesses(configuration), true));
 }
 
 std::vector<placement::Attribute> misplaced_options(pugi::xml_node configuration) {

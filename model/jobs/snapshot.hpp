@@ -195,7 +195,7 @@ struct CapacityView {
   placement::MemoryFacts facts{};
   std::vector<std::string> names{};  // of the resources in those two
   placement::Ranks ranks{};
-  // The edits that move misplaced options, and take the influence from our optional rules.
+  // The edits that move misplaced options, and keep rules from moving other guests.
   std::vector<placement::Attribute> corrections{};
   // In the status, by member. Nothing: this Pacemaker does not read them there.
   std::optional<std::map<std::string, placement::Amounts>> copies{};

@@ -15,7 +15,8 @@ enum class Section : std::uint8_t {
   fallback,  // of a guest; its value is a node (fallback.hpp)
   // Of a guest or a group (priority.hpp). Its name is the resource's own priority, if it has one.
   derived_priority,
-  influence,  // a colocation loses it (rule.hpp)
+  derived_stickiness,  // likewise (stickiness.hpp)
+  influence,           // a colocation loses it (rule.hpp)
 };
 
 struct Attribute {

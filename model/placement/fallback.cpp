@@ -106,14 +106,15 @@ void add_fallbacks_of_partners(const Capacity& capacity, const MemoryFacts& fact
     const auto present = capacity.fallbacks.find(guest);
     std::set<std::ptrdiff_t> counts;
     // Among equals it keeps the present one, or each migration would cause a write.
-    std::set<std::tuple<bool, std::ptrdiff_t, bool, std::ptrdiff_t, std::string>> ranked;
+    std::set<std::tuple<std::ptrdiff_t, bool, std::ptrdiff_t, std::string>> ranked;
     for (const auto& [node, free] : free_now) {
       if (facts.places.at(guest).contains(node)) continue;
       const std::ptrdiff_t broken = rules_broken_on(guest, node, facts);
       counts.insert(broken);
-      if (left_after(free, capacity.needs.at(guest)) < 0) continue;
+      if (left_after(free, capacity.needs.at(guest)) < 0 || has_rule_against(guest, node, facts))
+        continue;
       const bool is_new = present == capacity.fallbacks.end() || present->second != node;
-      ranked.emplace(has_rule_against(guest, node, facts), broken, is_new, load[node], node);
+      ranked.emplace(broken, is_new, load[node], node);
     }
     if (counts.size() < 2 || ranked.empty()) continue;
     ++load[chosen[guest] = std::get<std::string>(*ranked.begin())];

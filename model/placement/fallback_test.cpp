@@ -39,6 +39,11 @@ TEST_F(FallbackOfPartner, IsNoNodeThatItWouldOverfill) {
   EXPECT_EQ(of_db(), "n4");
 }
 
+TEST_F(FallbackOfPartner, IsNoNodeThatAnotherRuleForbids) {
+  facts.rules.push_back({.kind = RuleKind::avoid, .resource = "db", .nodes = {"n3", "n4"}});
+  EXPECT_EQ(of_db(), "");
+}
+
 TEST_F(FallbackOfPartner, IsNoneIfAllOtherNodesAreAlike) {
   facts.places["web"] = {"n1"};
   EXPECT_EQ(of_db(), "");

@@ -2,7 +2,7 @@
 
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
-#include "agent/pacemaker/derived_priority.hpp"
+#include "agent/pacemaker/derived_meta.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
 #include "agent/pacemaker/rule_influence.hpp"
 #include "agent/pacemaker/rule_members.hpp"
@@ -45,6 +45,8 @@ jobs::CapacityView capacity_view(const CibSnapshot& s, const std::vector<NodeVal
     view.facts = memory_facts(s, reports);
   if (view.present.settings) view.corrections = pacemaker::misplaced_options(configuration);
   std::ranges::move(pacemaker::influence_edits(configuration),
+                    std::back_inserter(view.corrections));
+  std::ranges::move(derive_stickiness(pacemaker::read_stickinesses(configuration), false),
                     std::back_inserter(view.corrections));
   if (view.present.settings || s.text().find(pacemaker::derived_priority_mark) != std::string::npos)
     view.ranks = pacemaker::read_ranks(configuration);

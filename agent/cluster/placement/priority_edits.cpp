@@ -2,7 +2,7 @@
 
 #include "agent/cluster/controller/capacity_view.hpp"
 #include "agent/pacemaker/cib_values.hpp"
-#include "agent/pacemaker/derived_priority.hpp"
+#include "agent/pacemaker/derived_meta.hpp"
 #include "agent/pacemaker/placement_edits.hpp"
 #include "agent/pacemaker/rules.hpp"
 

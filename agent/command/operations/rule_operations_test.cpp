@@ -68,6 +68,23 @@ TEST_F(RuleWithAddress, MovesNoPartnerOnceItIsBroken) {
   EXPECT_EQ(node_of_db_after_an_absence_of_n1(), "n2");
 }
 
+TEST_F(RuleWithAddress, MovesNoGuestAtTheEndOfAChainWhenTheMiddleOneStops) {
+  // Without that, crm_diff makes patches of an old format, which cannot remove an attribute.
+  cluster.run(R"(sed -i 's/<cib /&crm_feature_set="3.16.1" /' cib)");
+  cluster.add_third_node();
+  cluster.add_guest("last", "n3");
+  for (const bool is_mandatory : {false, true}) {
+    EXPECT_EQ(add_rule({RuleKind::apart, {"web-rs", "db"}, is_mandatory}, order).error, "");
+    EXPECT_EQ(add_rule({RuleKind::apart, {"db", "last"}, true}, order).error, "");
+    cluster.run(
+        "./crm_resource -r db --meta -p target-role -v Stopped && ./happen -S && ./happen -S");
+    EXPECT_EQ(cluster.node_of("last"), "n3");
+    cluster.run("./crm_resource -r db --meta -p target-role -v Started && ./happen -S");
+  }
+  EXPECT_EQ(remove_rule({RuleKind::apart, {"db", "last"}}, order).error, "");
+  EXPECT_THAT(cluster.configuration(), testing::Not(HasSubstr("xvm-stickiness")));
+}
+
 TEST_F(RuleWithAddress, ThatAnEarlierVersionHasStoredIsCorrected) {
   cluster.add("", R"(<rsc_colocation id="xvm-rule-x" rsc="web-rs" with-rsc="db" score="-20"/>)");
   pugi::xml_document cib;

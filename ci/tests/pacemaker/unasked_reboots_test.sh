@@ -63,10 +63,25 @@ guest_is_moved_to_a_silent_node() {
   is_kept_on app n2
   legacy_is_kept
 }
+# Another tool has added one link of the chain web, app, legacy.
+stop_in_a_chain_moves_nobody() {
+  colocate web-apart-from-app web app -20
+  within 60 has_mark legacy-xvm-stickiness
+  on n1 xvm migrate web n1
+  on n1 xvm stop app
+  is_released
+  legacy_is_kept
+  on n1 xvm start app
+  on n1 xvm rule add apart db legacy
+  on n1 xvm rule add apart db legacy --must
+  is_released
+  legacy_is_kept
+}
 check 'a rule of 1.2.0 loses its influence, also under an old schema' \
   stored_rule_loses_its_influence
 check 'the failover of its partner still heeds it' partner_is_guided
 check 'once it is broken, it moves nobody' broken_rule_moves_nobody
 check 'a maintenance does not end while a silent node may have the guest' \
   guest_is_moved_to_a_silent_node
+check 'the stop of one guest in a chain of rules moves no other' stop_in_a_chain_moves_nobody
 exit $((FAILURES > 0))
