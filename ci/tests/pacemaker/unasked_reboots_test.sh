@@ -63,11 +63,15 @@ guest_is_moved_to_a_silent_node() {
   is_kept_on app n2
   legacy_is_kept
 }
-# Another tool has added one link of the chain web, app, legacy.
+# The chain is web, app, legacy. The service derives the stickiness anew when a tool has set it.
 stop_in_a_chain_moves_nobody() {
-  colocate web-apart-from-app web app -20
-  within 60 has_mark legacy-xvm-stickiness
   on n1 xvm migrate web n1
+  on n1 xvm rule remove legacy-apart-from-app
+  on n1 xvm rule add apart app legacy --must
+  on n1 xvm rule add apart web app
+  on n1 crm_resource --resource legacy --meta --set-parameter resource-stickiness \
+    --parameter-value 150
+  within 60 has_mark 'legacy-xvm-stickiness[.]1450[.]150'
   on n1 xvm stop app
   is_released
   legacy_is_kept
