@@ -6,10 +6,12 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 POLL_S=1 ROW=${1:?nfs4 or ceph} BASE=$(mktemp -d)
-for part in nodes/checks storage/events storage/lock_release; do
-  # shellcheck source=/dev/null
-  . "ci/$part.sh"
-done
+# shellcheck source=ci/nodes/checks.sh
+. ci/nodes/checks.sh
+# shellcheck source=ci/storage/events.sh
+. ci/storage/events.sh
+# shellcheck source=ci/storage/lock_release.sh
+. ci/storage/lock_release.sh
 XVM_LAB=$(ci/lab --lab "${XVM_TEST_LAB:-lock-release-$$}" folder)
 export XVM_LAB
 if [[ -n ${XVM_TEST_LAB:-} ]]; then
