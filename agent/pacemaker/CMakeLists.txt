@@ -15,6 +15,7 @@ xvm_room(agent_crm
     first_looks.cpp
     guest_hold.cpp
     hold_graph.cpp
+    host_presence.cpp
     job_mark.cpp
     live_cib.cpp
     lost_node.cpp
@@ -48,6 +49,7 @@ xvm_test(agent_crm_test
     derived_meta_contract_test.cpp
     first_looks_test.cpp
     guest_hold_test.cpp
+    host_presence_test.cpp
     job_mark_test.cpp
     live_cib_contract_test.cpp
     live_cib_test.cpp

@@ -1,10 +1,10 @@
 #include "agent/service/history_keeper.hpp"
 
-#include "agent/cluster/locks/lock_report.hpp"
 #include "agent/cluster/node/cluster_peers.hpp"
 #include "agent/cluster/node/marks.hpp"
 #include "agent/guest/history/event_hooks.hpp"
 #include "agent/hypervisor/emulator.hpp"
+#include "agent/pacemaker/host_presence.hpp"
 #include "agent/pacemaker/live_cib.hpp"
 #include "agent/service/cluster_changes.hpp"
 #include "agent/service/peer_link.hpp"

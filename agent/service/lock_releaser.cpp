@@ -5,6 +5,7 @@
 #include "agent/cluster/locks/nfs_sessions.hpp"
 #include "agent/cluster/ocf/fencing_review.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
+#include "agent/pacemaker/host_presence.hpp"
 #include "agent/pacemaker/live_cib.hpp"
 #include "agent/system/process/background_call.hpp"
 #include "agent/system/process/deadline.hpp"

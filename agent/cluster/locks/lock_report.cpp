@@ -2,8 +2,6 @@
 
 #include "agent/cluster/ocf/fencing_review.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
-#include "agent/pacemaker/cib_edit.hpp"
-#include "agent/pacemaker/cib_values.hpp"
 #include "agent/system/files/wall_time.hpp"
 #include "agent/system/process/deadline.hpp"
 #include "model/text/json_parse.hpp"
@@ -15,11 +13,6 @@ namespace xvm::agent {
 namespace {
 
 PrivateAttribute rehearsal_attribute() { return PrivateAttribute("ha-xvm-lock-rehearsal"); }
-
-// From Pacemaker 2.1.7 on, some of these are times.
-bool is_set(pugi::xml_node state, const char* name) {
-  return pacemaker::is_true(state.attribute(name).value()) || state.attribute(name).as_llong() > 0;
-}
 
 }  // namespace
 
@@ -61,19 +54,6 @@ LockReports rehearse_lock_release(const std::set<std::string>& nodes,
     const auto has_answered = [&](const std::string& node) { return reports.contains(node); };
     if (std::ranges::all_of(nodes, has_answered) || has_passed(end)) return reports;
   }
-}
-
-std::map<std::string, storage::HostPresence> presence_of_hosts(pugi::xml_node cib) {
-  using enum storage::HostPresence;
-  using pacemaker::attribute_of;
-  std::map<std::string, storage::HostPresence> all;
-  for (const pugi::xml_node state : cib.child("status").children("node_state")) {
-    const bool has_joined = is_set(state, "remote_node") || attribute_of(state, "join") == "member";
-    const bool is_clean = is_set(state, "node_fenced") || attribute_of(state, "expected") == "down";
-    all[state.attribute("uname").value()] =
-        is_set(state, "in_ccm") ? (has_joined ? member : uncertain) : (is_clean ? down : uncertain);
-  }
-  return all;
 }
 
 std::vector<LockTrouble> lock_troubles(pugi::xml_node configuration, const LockReports& reports,

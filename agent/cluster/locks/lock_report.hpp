@@ -36,9 +36,6 @@ std::vector<std::string> requested_rehearsals();
 // without those of the nodes that have not done that in time.
 LockReports rehearse_lock_release(const std::set<std::string>& nodes, std::chrono::seconds timeout);
 
-// From the CIB's status.
-std::map<std::string, storage::HostPresence> presence_of_hosts(pugi::xml_node cib);
-
 struct LockTrouble {
   std::string node{};
   std::string text{};

@@ -8,7 +8,6 @@ namespace xvm::agent {
 namespace {
 
 using storage::FencingEnd;
-using storage::HostPresence;
 using testing::HasSubstr;
 
 class LockReleaseOfN1 : public testing::Test {
@@ -65,20 +64,6 @@ TEST_F(LockReleaseOfN1, NeedsAnotherNodeThatReachesTheServer) {
   EXPECT_FALSE(is_released());
   EXPECT_THAT(lock_troubles(document.first_child(), reports, {"n2"}).at(0).text,
               HasSubstr("nfs://192.0.2.9 does not work: no route"));
-}
-
-TEST(HostPresenceInCib, IsDownOnlyAfterAFencingOrAShutdown) {
-  pugi::xml_document cib;
-  ASSERT_TRUE(cib.load_string(R"(<cib><status>
-      <node_state uname="a" in_ccm="1700000000" join="member" expected="member"/>
-      <node_state uname="b" in_ccm="false" join="down" expected="member"/>
-      <node_state uname="c" in_ccm="0" join="down" expected="down"/>
-      <node_state uname="d" in_ccm="true" join="down" expected="down"/></status></cib>)"));
-  EXPECT_EQ(presence_of_hosts(cib.first_child()),
-            (std::map<std::string, HostPresence>{{"a", HostPresence::member},
-                                                 {"b", HostPresence::uncertain},
-                                                 {"c", HostPresence::down},
-                                                 {"d", HostPresence::uncertain}}));
 }
 
 TEST(FencingAttempts, CountAsADevicesOnlyIfAnotherNodeHasRunIt) {

@@ -144,6 +144,7 @@ TEST_F(KeptCapacity, StopsNothingForAShrunkenNodeOrForUtilizationThatWasIgnored)
 }
 
 TEST_F(KeptCapacity, StartsAGuestThatOnlyAWishKeepsDown) {
+  cluster.run("sed -i s/pacemaker-3.0/pacemaker-3.7/ cib");
   cluster.add_third_node();
   cluster.add("", R"(<rsc_colocation id="xvm-rule-c" rsc="toy" with-rsc="web-rs" score="-20"/>)");
   limits = {{"n1", 800}, {"n2", 600}, {"n3", 100}};

@@ -294,6 +294,7 @@ bool may_include(const std::string& path, const std::string& header) {
       "guest/store guest/history guest/inspection guest/definitions guest/storage "
       "guest/driver guest/control cluster/gds cluster/ocf cluster/rehearsal cluster/node "
       "cluster/controller cluster/placement cluster/survey cluster/access cluster/storage "
+      "cluster/locks "
       "cluster/report resource service command/host command/status command/certificates "
       "command/check command/operations command/nodes command/lifecycle command/cli",
       ' ');
