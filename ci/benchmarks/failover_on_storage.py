@@ -158,7 +158,8 @@ def main() -> int:
             is_met &= is_close
         lab.run("down")
     for storage, total_s in ours.items():
-        row = f"{storage}: {total_s / theirs[storage]:.2f} of VirtualDomain's time"
+        row = (f"{storage}: VirtualDomain has no time" if theirs[storage] == float("inf")
+               else f"{storage}: {total_s / theirs[storage]:.2f} of VirtualDomain's time")
         if "iscsi" in ours and storage in ("nfs4", "ceph"):
             ratio = total_s / ours["iscsi"]
             is_met &= ratio <= TARGET_OF_ISCSI
