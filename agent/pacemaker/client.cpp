@@ -131,12 +131,13 @@ std::string schema_of(const std::string& cib) {
   return cib.substr(value, cib.find('"', value) - value);
 }
 
-// No patch can do that, since it would overwrite the other attributes of the root. The upgrade to
-// the newest schema comes second, because a remote node may not know that one.
-std::string raise_schema(const CrmClient& crm, const std::string& schema) {
+// No patch can do that, since it would overwrite the other attributes of the root. A remote node
+// may not know the newest schema, so only a CIB that needs converting is upgraded to that.
+std::string raise_schema(const CrmClient& crm, const std::string& old, const std::string& schema) {
   CommandRun run = crm.cib().run(
       {"--modify", "--xml-text", fmt::format(R"(<cib validate-with="{}"/>)", schema)});
-  if (!run.succeeded()) run = crm.cib().run({"--upgrade", "--force"});
+  if (!run.succeeded() && !old.starts_with("pacemaker-3."))
+    run = crm.cib().run({"--upgrade", "--force"});
   return run.succeeded() ? "the schema of the CIB had to be raised first; try again"
                          : fmt::format("Pacemaker rejected the schema {}: {}", schema, run.note);
 }
@@ -336,7 +337,7 @@ Schedule CrmClient::schedule_after(const std::string& cib) const {
 std::string CrmClient::commit(const std::string& present, const std::string& next) const {
   constexpr int they_differ = 1;
   if (const std::string schema = schema_of(next); !schema.empty() && schema != schema_of(present))
-    return raise_schema(*this, schema);
+    return raise_schema(*this, schema_of(present), schema);
   const Descriptor before = text_as_input(present);
   const Descriptor after = text_as_input(next);
   if (!before.valid() || !after.valid()) return "out of memory for a copy of the configuration";

@@ -27,7 +27,7 @@ inline constexpr std::uint32_t most_slowed_percent = 99;  // QEMU never stops a 
 // At the present rate. Pages of zeros take less, and what the guest dirties meanwhile comes on top.
 std::optional<std::uint64_t> seconds_left(const MigrationProgress& progress);
 
-// Most guests converge to that. It is a third of QEMU's own limit.
+// A third of QEMU's own limit.
 inline constexpr std::uint32_t first_downtime_ms = 100;
 
 // It grows with the passes, which are short by then. It also grows with the throttle: each further

@@ -37,7 +37,8 @@ struct Rule {
   // Pacemaker considers a colocation when it places the partner too, unless it has no *influence*.
   // But it then adds the whole stickiness of whatever must run with `resource`, such as an address,
   // and that outweighs the partner's own: it would be moved, even by a reboot. So our optional
-  // colocations never have any, and a fallback (fallback.hpp) guides the partner instead.
+  // colocations have influence=false, and a fallback (fallback.hpp) guides the partner instead.
+  // Pacemaker ignores that attribute while the partner is off: see stickiness.hpp.
   bool must_lack_influence() const { return is_own_colocation() && !is_mandatory; }
   bool is_about(const std::string& one) const { return resource == one || partner == one; }
   // Whatever their strength.
