@@ -71,6 +71,7 @@ xvm_room(model
     node/permission.cpp
     node/stop_refusal.cpp
     storage/lock_release.cpp
+    storage/power_off.cpp
     $<TARGET_OBJECTS:xvm_tables>
   LINKS xvm_msm)
 

@@ -415,7 +415,7 @@ UnmetNeed NodeProbe::ask_listen_address(const HostNeed& need) {
   const std::string what = fmt::format("address {} to listen on", need.name);
   const bool is_here = is_own_address(need.name);
   if (is_local()) return absent_unless(is_here ? There::yes : There::no, what);
-  if (share_an_address(need.name, host_) || !user_of(need).empty()) return {};
+  if (share_an_address({need.name}, {host_}) || !user_of(need).empty()) return {};
   return absent_unless(is_here ? There::no : There::cannot_tell, what);
 }
 

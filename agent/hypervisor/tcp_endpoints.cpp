@@ -78,10 +78,13 @@ bool is_own_address(const std::string& host) {
   });
 }
 
-bool share_an_address(const std::string& one, const std::string& other) {
-  const std::vector<SocketAddress> theirs = addresses_of(other, "0");
-  return std::ranges::any_of(addresses_of(one, "0"), [&](const SocketAddress& address) {
-    return std::find(theirs.begin(), theirs.end(), address) != theirs.end();
+bool share_an_address(const std::set<std::string>& hosts, const std::set<std::string>& others) {
+  std::vector<SocketAddress> theirs;
+  for (const std::string& other : others)
+    std::ranges::copy(addresses_of(other, "0"), std::back_inserter(theirs));
+  return std::ranges::any_of(hosts, [&](const std::string& host) {
+    const std::vector<SocketAddress> own = addresses_of(host, "0");
+    return std::ranges::find_first_of(own, theirs) != own.end();
   });
 }
 

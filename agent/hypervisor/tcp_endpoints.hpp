@@ -4,6 +4,7 @@
 
 #include "agent/hypervisor/node_lacks.hpp"
 
+#include <set>
 #include <string>
 
 namespace xvm::agent {
@@ -13,6 +14,6 @@ There accepts_connections(const std::string& host, const std::string& port);
 
 bool is_own_address(const std::string& host);
 
-bool share_an_address(const std::string& one, const std::string& other);
+bool share_an_address(const std::set<std::string>& hosts, const std::set<std::string>& others);
 
 }  // namespace xvm::agent

@@ -23,8 +23,8 @@ TEST(TcpEndpoints, APortAcceptsConnectionsOnceSomebodyListens) {
 
 TEST(TcpEndpoints, AddressesAreCompared) {
   EXPECT_TRUE(is_own_address("127.0.0.1"));
-  EXPECT_TRUE(share_an_address("127.0.0.1", "127.1"));
-  EXPECT_FALSE(share_an_address("127.0.0.1", "127.0.0.2"));
+  EXPECT_TRUE(share_an_address({"127.0.0.3", "127.0.0.1"}, {"127.1"}));
+  EXPECT_FALSE(share_an_address({"127.0.0.1"}, {"127.0.0.2"}));
 }
 
 }  // namespace

@@ -408,8 +408,9 @@ std::vector<std::string> CrmClient::failed_fencings() const {
 
 std::vector<std::string> CrmClient::fence_devices(const std::string& node) const {
   pugi::xml_document answer;
+  const std::string which = node.empty() ? "--list-registered" : "--list=" + node;
   (void)answer.load_string(
-      run_crm_tool(*this, "stonith_admin", {"--list", node, "--output-as=xml"}).output.c_str());
+      run_crm_tool(*this, "stonith_admin", {which, "--output-as=xml"}).output.c_str());
   std::vector<std::string> devices;
   for (const pugi::xpath_node& item : answer.select_nodes("//item"))
     devices.emplace_back(item.node().text().get());

@@ -98,7 +98,7 @@ struct CrmClient {
   std::vector<Fencing> fence_history() const;
   std::optional<std::vector<storage::FencingAttempt>> fencing_attempts() const;
   std::vector<std::string> failed_fencings() const;
-  // Those that this node could use against that one.
+  // Those that this node could use against that one; without a name, all that it has.
   std::vector<std::string> fence_devices(const std::string& node) const;
   CommandRun monitor_fence_device(const std::string& device) const;
   // The agent's validate-all, on this node. Returns what is wrong.

@@ -3,7 +3,6 @@
 #include "agent/cluster/locks/ceph_sessions.hpp"
 #include "agent/cluster/locks/lock_report.hpp"
 #include "agent/cluster/locks/nfs_sessions.hpp"
-#include "agent/cluster/ocf/fencing_review.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
 #include "agent/pacemaker/host_presence.hpp"
 #include "agent/pacemaker/live_cib.hpp"
@@ -36,7 +35,7 @@ class LockReleaser {
     if (!is_on_) release_ = {};
     if (!is_on_) return;
     collect_answers();
-    for (const storage::Release& due : release_.look(observe(cib, settings, reports))) begin(due);
+    for (const storage::Release& due : release_.look(observe(cib, reports))) begin(due);
     for (const std::string& host : release_.take_kept()) {
       tell_(
           fmt::format("the locks of {} have stayed: no fence device has confirmed that its power "
@@ -51,17 +50,15 @@ class LockReleaser {
     std::future<std::string> trouble;
   };
 
-  storage::LockSight observe(pugi::xml_node cib, const LockSettings& settings,
-                             const LockReports& reports) {
-    const std::string version =
+  storage::LockSight observe(pugi::xml_node cib, const LockReports& reports) {
+    std::string version =
         fmt::format("{}.{}", cib.attribute("admin_epoch").value(), cib.attribute("epoch").value());
+    for (const auto& [name, report] : reports) version += report.unlisted_device;
     if (std::exchange(version_, version) != version) cuts_power_.clear();
     storage::LockSight sight;
     for (const auto& [name, presence] : presence_of_hosts(cib)) {
       if (!cuts_power_.contains(name)) {
-        cuts_power_[name] =
-            pacemaker::doubt_of_power_off(cib.child("configuration"), name, settings.power_agents)
-                .empty();
+        cuts_power_[name] = doubt_of_fencing(cib.child("configuration"), reports, name).empty();
       }
       sight.hosts[name] = {
           presence, cuts_power_[name],
@@ -109,7 +106,7 @@ class LockReleaser {
   bool is_on_ = false;
   storage::LockRelease release_;
   std::string version_;
-  std::map<std::string, bool> cuts_power_;  // by node, in that version of the configuration
+  std::map<std::string, bool> cuts_power_;  // by node, for that version of the devices
   std::vector<Call> calls_;
   std::map<std::string, std::string> told_;
 };

@@ -1,6 +1,5 @@
 #include "agent/service/session_reporter.hpp"
 
-#include <algorithm>
 #include "agent/cluster/locks/ceph_sessions.hpp"
 #include "agent/cluster/locks/lock_report.hpp"
 #include "agent/cluster/locks/nfs_sessions.hpp"
@@ -12,8 +11,11 @@
 #include "agent/hypervisor/node_lacks.hpp"
 #include "agent/hypervisor/rbd_image.hpp"
 #include "agent/hypervisor/xen/domain0_hypervisor.hpp"
+#include "agent/pacemaker/attribute_sets.hpp"
 #include "agent/pacemaker/live_cib.hpp"
 #include "agent/system/process/deadline.hpp"
+
+#include <algorithm>
 
 namespace xvm::agent {
 namespace {
@@ -53,7 +55,7 @@ class SessionReporter {
         has_passed(next_)) {
       guests_ = guests;
       ceph_clusters_ = clusters;
-      renew(requests, rehearses);
+      renew(copy->document.child("cib").child("configuration"), requests, rehearses);
     }
     if (self_.empty()) self_ = pacemaker::own_name({}, 5'000);
     // Pacemaker forgets private attributes when its daemons restart.
@@ -77,8 +79,13 @@ class SessionReporter {
     return runs;
   }
 
-  void renew(const std::vector<std::string>& requests, bool rehearses) {
+  void renew(pugi::xml_node configuration, const std::vector<std::string>& requests,
+             bool rehearses) {
     LockReport next{nfs_.public_key(), requests};
+    for (const std::string& device : crm_.fence_devices("")) {
+      if (!pacemaker::with_id(configuration.child("resources"), device))
+        next.unlisted_device = device;
+    }
     nfs_.trust(settings_);
     const storage::Sessions known = report_.sessions();
     for (const auto& [address, server] : settings_.nfs_servers) {
@@ -99,6 +106,7 @@ class SessionReporter {
       add(next, cluster, answer);
     }
     const bool is_well =
+        next.unlisted_device.empty() &&
         std::ranges::all_of(next.stores, [](const auto& one) { return one.trouble.empty(); });
     next_ = in_seconds(is_well ? ask_again_s : after_trouble_s);
     report_ = std::move(next);

@@ -95,6 +95,13 @@ rehearsal_finds_a_break() {
   grep 'warning: n2: the release of locks on .* does not work' "$BASE/broken"
   lock_release on
 }
+device_outside_the_cib_is_seen() {
+  on n2 stonith_admin --register unlisted --agent fence_xvm_lab
+  fails lock_release on >"$BASE/said"
+  on n2 stonith_admin --deregister unlisted
+  grep 'n1: its locks are not released: n2 has the fence device unlisted' "$BASE/said"
+  lock_release on
+}
 locks_are_released() {
   prepare
   lose_power
@@ -171,6 +178,7 @@ is_removed() {
 check 'one command sets the release up' is_set_up
 [[ $ROW == ceph ]] || check "a node's key can do nothing else" key_does_nothing_else
 check 'a rehearsal finds that it is broken' rehearsal_finds_a_break
+check 'it also finds a fence device outside the CIB' device_outside_the_cib_is_seen
 check 'after a loss of power, the guest waits for no lock' locks_are_released
 check 'a manual confirmation releases nothing' confirmation_releases_nothing
 check 'nor does a fencing that may only take the disks' fencing_of_disks_releases_nothing

@@ -1,6 +1,7 @@
 #include "sim/locks/lock_world.hpp"
 
 #include "model/storage/lock_release.hpp"
+#include "model/storage/power_off.hpp"
 
 #include <algorithm>
 #include <array>
@@ -15,6 +16,22 @@ using storage::HostPresence;
 
 constexpr const char* host = "n1";
 constexpr const char* server = "nas";
+
+storage::FenceDevice power_switch() { return {.agent = "fence_ipmilan"}; }
+
+// Each reports success for a host that may run on.
+storage::FenceDevice useless_device(std::uint64_t dice) {
+  const std::vector<storage::FenceDevice> devices{
+      {.agent = "fence_scsi", .leaves_running = true},
+      {.agent = "fence_sbd"},
+      {.agent = "fence_kdump"},
+      {.agent = "fence_of_our_own"},
+      {.agent = "fence_aws", .leaves_running = true},
+      {.agent = "fence_ipmilan", .cycles = true},
+      {.agent = "fence_virsh", .assumes_off = true},
+      {.agent = "fence_apc", .reboot_action = "status"}};
+  return devices[dice % devices.size()];
+}
 
 struct Attempt {
   storage::FencingAttempt record{host};
@@ -143,7 +160,9 @@ class LockWorld {
   // The service wakes for each change of the configuration.
   void change_devices() {
     if (open_attempt() != nullptr) return;
-    device_cuts_power_ = random_() % 4 != 0;
+    const std::uint64_t dice = random_();
+    device_cuts_power_ = dice % 4 != 0;
+    device_ = device_cuts_power_ ? power_switch() : useless_device(dice / 4);
     look();
   }
   void restart_survivor() {
@@ -170,8 +189,8 @@ class LockWorld {
     return seen;
   }
   void look() {
-    storage::SeenHost seen{presence_,
-                           device_cuts_power_ || flaw_ == LockFlaw::any_device_cuts_power};
+    storage::SeenHost seen{presence_, storage::confirms_power_off(device_, {}) ||
+                                          flaw_ == LockFlaw::any_device_cuts_power};
     if (!published_.empty()) seen.sessions[server] = {published_};
     storage::LockSight sight{
         .hosts = {{host, seen}},
@@ -201,6 +220,7 @@ class LockWorld {
     act();
     answer();
     device_cuts_power_ = true;
+    device_ = power_switch();
     go_down();
     for (const auto step : {&LockWorld::boot, &LockWorld::join, &LockWorld::publish})
       (this->*step)();
@@ -227,6 +247,7 @@ class LockWorld {
   std::string published_;
   HostPresence presence_ = HostPresence::down;
   bool device_cuts_power_ = true;
+  storage::FenceDevice device_ = power_switch();
   std::vector<Attempt> attempts_;
   storage::LockRelease release_;
   std::vector<storage::Release> requests_;  // on their way to the server

@@ -34,6 +34,14 @@ LockReports read_lock_reports() {
   return all;
 }
 
+std::set<std::string> hosts_in(const CrmStatus& status) {
+  std::set<std::string> hosts;
+  for (const CrmNode& node : status.nodes) {
+    if (node.is_member() && node.can_be_hypervisor) hosts.insert(node.name);
+  }
+  return hosts;
+}
+
 std::vector<std::string> requested_rehearsals() {
   std::vector<std::string> requests;
   for (NodeValue& one : rehearsal_attribute().read().all) requests.push_back(std::move(one.value));
@@ -41,11 +49,10 @@ std::vector<std::string> requested_rehearsals() {
   return requests;
 }
 
-LockReports rehearse_lock_release(const std::set<std::string>& nodes,
-                                  std::chrono::seconds timeout) {
+LockReports rehearse_lock_release(const std::set<std::string>& nodes, Deadline end) {
   const std::string request = std::to_string(unix_time_ms());
   (void)rehearsal_attribute().write(request);
-  for (const Deadline end = in_seconds(timeout.count());;) {
+  for (;;) {
     std::this_thread::sleep_for(std::chrono::milliseconds(200));
     LockReports reports = read_lock_reports();
     std::erase_if(reports, [&](const auto& one) {
@@ -56,13 +63,23 @@ LockReports rehearse_lock_release(const std::set<std::string>& nodes,
   }
 }
 
+std::string doubt_of_fencing(pugi::xml_node configuration, const LockReports& reports,
+                             const std::string& node) {
+  for (const auto& [name, report] : reports) {
+    if (report.unlisted_device.empty()) continue;
+    return fmt::format("{} has the fence device {}, which is not in the CIB: configure it there",
+                       name, report.unlisted_device);
+  }
+  return pacemaker::doubt_of_power_off(configuration, node,
+                                       read_lock_settings(configuration).power_agents);
+}
+
 std::vector<LockTrouble> lock_troubles(pugi::xml_node configuration, const LockReports& reports,
                                        const std::set<std::string>& nodes) {
   const LockSettings settings = read_lock_settings(configuration);
   std::vector<LockTrouble> troubles;
   for (const std::string& node : settings.is_on() ? nodes : std::set<std::string>()) {
-    const std::string doubt =
-        pacemaker::doubt_of_power_off(configuration, node, settings.power_agents);
+    const std::string doubt = doubt_of_fencing(configuration, reports, node);
     if (!doubt.empty()) troubles.push_back({node, "its locks are not released: " + doubt});
     const auto report = reports.find(node);
     if (report == reports.end()) {
@@ -89,7 +106,7 @@ bool would_release(pugi::xml_node configuration, const LockReports& reports,
   };
   return settings.is_on() && reports.contains(host) &&
          reports.at(host).sessions().contains(store) && std::ranges::any_of(reports, can_release) &&
-         pacemaker::doubt_of_power_off(configuration, host, settings.power_agents).empty();
+         doubt_of_fencing(configuration, reports, host).empty();
 }
 
 }  // namespace xvm::agent

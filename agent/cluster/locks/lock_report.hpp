@@ -2,11 +2,11 @@
 #pragma once
 
 #include "agent/cluster/locks/lock_settings.hpp"
+#include "agent/pacemaker/crm_mon.hpp"
 #include "agent/pacemaker/private_attribute.hpp"
+#include "agent/system/process/deadline.hpp"
 #include "model/storage/lock_release.hpp"
 #include "model/text/json.hpp"
-
-#include <chrono>
 
 namespace xvm::agent {
 
@@ -20,6 +20,7 @@ struct LockReport {
   std::string public_key{};               // for NFS servers; Base64 of an Ed25519 key
   std::vector<std::string> rehearsals{};  // the requests that this report answers
   std::vector<StoreReport> stores{};
+  std::string unlisted_device{};  // registered with its fencer, but not in the CIB
 
   storage::Sessions sessions() const;
 };
@@ -30,11 +31,18 @@ inline std::string nfs_store(const std::string& address) { return "nfs://" + add
 PrivateAttribute lock_attribute();
 LockReports read_lock_reports();
 
+// The members that can run guests, and so have to take part.
+std::set<std::string> hosts_in(const CrmStatus& status);
+
 // The last request of each node, sorted.
 std::vector<std::string> requested_rehearsals();
 // These nodes ask each store anew, and try a release that names no session. Returns all reports,
 // without those of the nodes that have not done that in time.
-LockReports rehearse_lock_release(const std::set<std::string>& nodes, std::chrono::seconds timeout);
+LockReports rehearse_lock_release(const std::set<std::string>& nodes, Deadline end);
+
+// Why a fencing of that node would not prove that its power was off; empty: it would.
+std::string doubt_of_fencing(pugi::xml_node configuration, const LockReports& reports,
+                             const std::string& node);
 
 struct LockTrouble {
   std::string node{};
@@ -60,9 +68,9 @@ struct xvm::json::Shape<xvm::agent::StoreReport> {
 template <>
 struct xvm::json::Shape<xvm::agent::LockReport> {
   using T = agent::LockReport;
-  static constexpr std::tuple fields{Field{"public_key"sv, &T::public_key},
-                                     Field{"rehearsals"sv, &T::rehearsals},
-                                     Field{"stores"sv, &T::stores}};
+  static constexpr std::tuple fields{
+      Field{"public_key"sv, &T::public_key}, Field{"rehearsals"sv, &T::rehearsals},
+      Field{"stores"sv, &T::stores}, Field{"unlisted_device"sv, &T::unlisted_device}};
 };
 template <>
 struct xvm::json::Shape<xvm::agent::LockTrouble> {

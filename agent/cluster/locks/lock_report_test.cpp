@@ -58,6 +58,11 @@ TEST_F(LockReleaseOfN1, NeedsOneInEveryWayToFence) {
   EXPECT_EQ(fenced_by(device("fence_apc") + device("fence_scsi", "pcmk_host_list", "n2")), "");
 }
 
+TEST_F(LockReleaseOfN1, NeedsEveryDeviceOfEveryNodeInTheCib) {
+  reports["n2"].unlisted_device = "by-hand";
+  EXPECT_THAT(fenced_by(device("fence_apc")), HasSubstr("n2 has the fence device by-hand"));
+}
+
 TEST_F(LockReleaseOfN1, NeedsAnotherNodeThatReachesTheServer) {
   (void)fenced_by(device("fence_apc"));
   reports["n2"].stores[0].trouble = "no route";

@@ -4,6 +4,7 @@
 #include "agent/pacemaker/cib_edit.hpp"
 #include "agent/pacemaker/cib_values.hpp"
 #include "agent/system/config/node_names.hpp"
+#include "model/storage/power_off.hpp"
 #include "model/text/foreign_text.hpp"
 
 #include <fmt/format.h>
@@ -82,37 +83,18 @@ std::vector<std::vector<CibValues>> usable_ways(pugi::xml_node configuration,
 
 std::string type_of(const CibValues& device) { return device.agent().attribute("type").value(); }
 
-bool is_bmc(const CibValues& device) {
-  return matches_pattern(
-      "^(fence_(amt|amt_ws|drac5?|idrac|ilo[2-5]?(_ssh)?|ilo_mp|imm|ipmilan(plus)?|redfish|rsa|"
-      "rsb)|external/(ipmi|riloe))$",
-      type_of(device));
-}
+bool is_bmc(const CibValues& device) { return storage::is_bmc(type_of(device)); }
 
-bool is_sbd(const CibValues& device) {
-  return type_of(device) == "fence_sbd" || type_of(device) == "external/sbd";
-}
+bool is_sbd(const CibValues& device) { return storage::is_sbd(type_of(device)); }
 
-// These ask the device for the state after they have switched. Those of cluster-glue do not.
-bool confirms_power_off(const CibValues& device, const std::set<std::string>& power_agents) {
-  const std::string type = type_of(device);
-  const bool is_known =
-      (is_bmc(device) && type.starts_with("fence_")) ||
-      matches_pattern(
-          "^fence_(apc|apc_snmp|aws|azure_arm|bladecenter|cisco_ucs|eaton_snmp|emerson|eps|"
-          "hpblade|ibmblade|intelmodular|ipdu|lpar|netio|pve|raritan|rhevm|tripplite_snmp|virsh|"
-          "vmware_rest|vmware_soap|wti)$",
-          type);
-  const auto switches = [&](const char* parameter) {
-    const std::string action = device.parameter(parameter);
-    return action.empty() || action == "off" || action == "reboot";
-  };
-  const bool only_assumes = is_sbd(device) || type == "fence_kdump" || type == "fence_watchdog" ||
-                            device.parameter("method") == "cycle" ||
-                            is_true(device.parameter("missing_as_off"));
-  return (is_known || power_agents.contains(type)) && !only_assumes &&
-         !leaves_node_running(device) && switches("pcmk_off_action") &&
-         switches("pcmk_reboot_action");
+storage::FenceDevice fence_device_of(const CibValues& device) {
+  return {.id = device.id(),
+          .agent = type_of(device),
+          .off_action = device.parameter("pcmk_off_action"),
+          .reboot_action = device.parameter("pcmk_reboot_action"),
+          .cycles = device.parameter("method") == "cycle",
+          .assumes_off = is_true(device.parameter("missing_as_off")),
+          .leaves_running = leaves_node_running(device)};
 }
 
 // "5s", or for each target: "n1:5s;n2:0s".
@@ -194,21 +176,17 @@ std::optional<Deviation> review_fabric_fencing(pugi::xml_node configuration) {
 std::string doubt_of_power_off(pugi::xml_node configuration, const std::string& node,
                                const std::set<std::string>& power_agents) {
   if (fences_by_watchdog(configuration)) return "a watchdog only assumes that the host is off";
-  const auto ways = usable_ways(configuration, node);
+  std::vector<storage::FencingWay> ways;
+  for (const std::vector<CibValues>& way : usable_ways(configuration, node))
+    std::ranges::transform(way, std::back_inserter(ways.emplace_back()), fence_device_of);
   if (ways.empty()) return "it has no fence device";
-  for (const std::vector<CibValues>& way : ways) {
-    const auto confirms = [&](const CibValues& one) {
-      return confirms_power_off(one, power_agents);
-    };
-    if (std::ranges::any_of(way, confirms)) continue;
-    const std::string type = type_of(way.front());
-    return fmt::format("the fence device {} is not known to confirm that the power is off{}",
-                       way.front().id(),
-                       confirms_power_off(way.front(), {type})
-                           ? "; if it does: xvm lock-release on --power-agent " + type
-                           : "");
-  }
-  return {};
+  const auto device = storage::doubtful_device(ways, power_agents);
+  if (!device) return {};
+  return fmt::format("the fence device {} is not known to confirm that the power is off{}",
+                     device->id,
+                     confirms_power_off(*device, {device->agent})
+                         ? "; if it does: xvm lock-release on --power-agent " + device->agent
+                         : "");
 }
 
 std::uint32_t fencing_delay_s(pugi::xml_node configuration, const std::string& node) {

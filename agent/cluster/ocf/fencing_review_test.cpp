@@ -22,14 +22,45 @@ std::string fencing_level(int index, const std::string& devices) {
                      devices);
 }
 
-std::string fault_of_fencing(const std::string& devices, const std::string& levels = "") {
+using FencingReview = std::optional<Deviation>(pugi::xml_node);
+
+Deviation review_of_pair(FencingReview review, const std::string& devices,
+                         const std::string& levels = "") {
   pugi::xml_document cib;
   EXPECT_TRUE(cib.load_string(
       fmt::format("<configuration><nodes><node uname='n1'/><node uname='n2'/></nodes><resources>{}"
                   "</resources><fencing-topology>{}</fencing-topology></configuration>",
                   devices, levels)
           .c_str()));
-  return review_fabric_fencing(cib.first_child()).value_or(Deviation{}).text;
+  return review(cib.first_child()).value_or(Deviation{});
+}
+
+std::string fault_of_fencing(const std::string& devices, const std::string& levels = "") {
+  return review_of_pair(review_fabric_fencing, devices, levels).text;
+}
+
+TEST(BmcFencing, NeedsASecondWayThatWorksWithoutTheHostsPower) {
+  const auto finding = [](const std::string& more, const std::string& levels = "") {
+    return review_of_pair(review_bmc_fencing, fence_device("ipmilan") + more, levels).text;
+  };
+  EXPECT_THAT(finding(""), HasSubstr("only a BMC can fence n1, n2"));
+  EXPECT_THAT(finding(fence_device("kdump")), HasSubstr("n1, n2"));
+  EXPECT_THAT(finding(fence_device("apc", "instance", "pcmk_host_list", "n1")),
+              HasSubstr("can fence n2."));
+  EXPECT_THAT(finding(fence_device("apc"), fencing_level(1, "ipmilan,apc")), HasSubstr("n1, n2"));
+  EXPECT_EQ(finding(fence_device("apc"), fencing_level(1, "ipmilan") + fencing_level(2, "apc")),
+            "");
+  EXPECT_EQ(finding(fence_device("sbd")), "");
+}
+
+TEST(FenceRace, NeedsDelaysThatDiffer) {
+  const auto race = [](const std::string& name, const std::string& value) {
+    return review_of_pair(review_fence_race, fence_device("apc", "instance", name, value));
+  };
+  EXPECT_THAT(race("note", "").text, HasSubstr("n1 and n2 have the same fencing delay"));
+  EXPECT_THAT(race("pcmk_delay_base", "2s").cure, HasSubstr("n1:7s;n2:2s"));
+  EXPECT_EQ(race("pcmk_delay_base", "n1:7s;n2:2s").text, "");
+  EXPECT_EQ(race("pcmk_delay_max", "10").text, "");
 }
 
 TEST(FabricFencing, IsKnownByItsAgentOrItsSettings) {

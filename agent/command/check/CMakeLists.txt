@@ -41,6 +41,7 @@ xvm_test(agent_check_test
     unnoticed_failures_test.cpp
     report_text_test.cpp
     second_writers_test.cpp
+    shared_link_test.cpp
     storage_rules_test.cpp
     tls_review_test.cpp
   LINKS xvm_agent_check)

@@ -474,12 +474,9 @@ class ClusterInquiry {
                         std::move(history),
                         answers.sbd_wait_s};
     if (read_lock_settings(facts.configuration).is_on()) {
-      std::set<std::string> hosts;
-      for (const CrmNode& node : crm_mon_->status().nodes) {
-        if (node.is_member() && node.can_be_hypervisor) hosts.insert(node.name);
-      }
-      facts.lock_reports = wish.is_wanted ? rehearse_lock_release(hosts, std::chrono::seconds(60))
-                                          : read_lock_reports();
+      const std::set<std::string> hosts = hosts_in(crm_mon_->status());
+      facts.lock_reports =
+          wish.is_wanted ? rehearse_lock_release(hosts, in_seconds(60)) : read_lock_reports();
       review_failover_only(cluster_, [&] {
         for (const LockTrouble& one : lock_troubles(facts.configuration, facts.lock_reports, hosts))
           cluster_.findings.push_back({Severity::warning, "", one.node, one.text});

@@ -48,6 +48,13 @@ TEST_F(DowntimeOfWeb, LastsUntilTheLeaseEndsUnlessTheLocksAreReleased) {
   EXPECT_EQ(estimate().parts.storage_ms, 1'000);
 }
 
+TEST_F(DowntimeOfWeb, HasTheWaitOfSbd) {
+  facts.configuration.select_node("//primitive/@type").attribute().set_value("fence_sbd");
+  facts.sbd_wait_s = 60;
+  EXPECT_EQ(estimate().parts.fencing_ms, 67'000);
+  EXPECT_THAT(estimate().remedy, testing::HasSubstr("before SBD"));
+}
+
 TEST_F(DowntimeOfWeb, HasNoWaitForALeaseThatEndsBeforeTheFencing) {
   cluster.guests[0].stores = {{nas, 15}};
   EXPECT_EQ(estimate().parts.storage_ms, 0);

@@ -129,7 +129,7 @@ class HostReview {
                       const std::vector<std::string>& floating_addresses) {
     for (const std::string& server : inquired_.servers) {
       const auto is_it = [&](const auto& node) { return lists(node.second.own_servers, server); };
-      const auto floats = [&](const std::string& ip) { return share_an_address(ip, server); };
+      const auto floats = [&](const std::string& ip) { return share_an_address({ip}, {server}); };
       if (std::ranges::all_of(limits, is_it) || std::ranges::none_of(limits, is_it) ||
           std::ranges::any_of(floating_addresses, floats))
         continue;

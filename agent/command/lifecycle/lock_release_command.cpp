@@ -22,7 +22,6 @@ namespace {
 
 constexpr const char* packaged_script = "/opt/SUNWscxvm/bin/nfs-locks";
 constexpr const char* installed_script = "/usr/local/sbin/ha-xvm-nfs-locks";
-constexpr std::chrono::seconds report_timeout{60};
 
 CommandRun run_on_server(const std::string& host, const std::string& command,
                          const std::string& input = "") {
@@ -82,14 +81,6 @@ LeasingStorage leasing_storage_of(const ResourceNames& guests) {
   return found;
 }
 
-std::set<std::string> hosts_in(const CrmStatus& status) {
-  std::set<std::string> hosts;
-  for (const CrmNode& node : status.nodes) {
-    if (node.is_member() && node.can_be_hypervisor) hosts.insert(node.name);
-  }
-  return hosts;
-}
-
 void admit_nodes(const LockSettings& settings, const LockReports& reports, Outcome& outcome) {
   std::string words = "admit " + text::shell_word(settings.cluster_id);
   for (const auto& [node, report] : reports) {
@@ -145,11 +136,13 @@ Outcome switch_lock_release_on(const std::vector<std::string>& power_agents,
       outcome.warnings.push_back(node.name + ": its locks would not be released: " + doubt);
   }
   if (order.is_dry_run) return outcome;
+  const Deadline end = in_seconds(order.timeout_s);
+  const auto rehearse = [&] { return rehearse_lock_release(nodes, std::min(end, in_seconds(60))); };
   // The first reports have the nodes' keys.
-  if (!hosts.empty()) admit_nodes(settings, rehearse_lock_release(nodes, report_timeout), outcome);
+  if (!hosts.empty()) admit_nodes(settings, rehearse(), outcome);
   if (!outcome.error.empty() || order.does_not_wait) return outcome;
-  for (const LockTrouble& one : lock_troubles(operation.cib().child("configuration"),
-                                              rehearse_lock_release(nodes, report_timeout), nodes))
+  for (const LockTrouble& one :
+       lock_troubles(operation.cib().child("configuration"), rehearse(), nodes))
     outcome.warnings.push_back(one.node + ": " + one.text);
   outcome.needs_attention = !outcome.warnings.empty();
   outcome.summary = outcome.needs_attention
