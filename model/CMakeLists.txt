@@ -24,6 +24,7 @@ xvm_room(model
     jobs/change.cpp
     jobs/cleanup.cpp
     jobs/controller.cpp
+    jobs/copy_turn.cpp
     jobs/drain.cpp
     jobs/evacuation.cpp
     jobs/guest_request.cpp
@@ -109,6 +110,7 @@ xvm_test(model_placement_test
     placement/overfill_test.cpp
     placement/priority_test.cpp
     placement/rule_test.cpp
+    placement/start_order_test.cpp
     placement/stickiness_test.cpp
   LINKS xvm_model)
 

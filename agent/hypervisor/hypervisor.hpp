@@ -199,6 +199,10 @@ class Hypervisor {
   virtual Called allow_pause(const DomainKey&, std::uint32_t /*pause_ms*/) {
     return {CallOutcome::refused, "this hypervisor chooses the pause itself"};
   }
+  // Has it sample the guest's memory for a second. False: it cannot.
+  virtual bool begin_dirty_rate(const DomainKey&) { return false; }
+  // In MiB/s. Nothing: the sampling has not ended, or nobody knows.
+  virtual std::optional<std::uint32_t> dirty_rate(const DomainKey&) { return std::nullopt; }
   // These two pass over backups and block jobs, which neither start, stop nor move a guest.
   virtual Called abort_job(const DomainKey& key) = 0;
   // ok: nothing works on the domain (or it is not there); refused: busy.

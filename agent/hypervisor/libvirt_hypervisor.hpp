@@ -33,6 +33,8 @@ class LibvirtHypervisor final : public Hypervisor {
   MigrationProgress progress(const DomainKey& key) override;
   Called switch_to_post_copy(const DomainKey& key) override;
   Called allow_pause(const DomainKey& key, std::uint32_t pause_ms) override;
+  bool begin_dirty_rate(const DomainKey& key) override;
+  std::optional<std::uint32_t> dirty_rate(const DomainKey& key) override;
   Called abort_job(const DomainKey& key) override;
   Called job_idle(const DomainKey& key) override;
   MigrationFacts migration_facts(const DomainKey& key) override;

@@ -25,6 +25,12 @@ state() { on "$2" virsh domstate --reason "$1" 2>&1 | sed -n 1p; } # GUEST NODE
 is() { [[ $(state "$1" "$2") == "$3"* ]]; }                        # GUEST NODE STATE
 home_of() { if is "$1" n1 running; then echo n1; else echo n2; fi; }
 
+limit_link() { # NODE MIB_PER_S, of what it sends
+  local link
+  link=$(on "$1" ip -o -4 address show scope global | awk 'NR == 1 { print $2 }')
+  on "$1" tc qdisc add dev "$link" root tbf rate "${2}mibps" burst 1mb latency 20ms
+}
+
 set_parameters() { # GUEST NAME=VALUE...
   local pair
   for pair in "${@:2}"; do

@@ -12,10 +12,10 @@ need_number() {
 }
 
 # domain_xml NAME [--mode M] [--memory-mib N] [--uuid U] [--dirty MB] [--tick MS] [--uefi FILE]
-#   [--disk IMAGE]
+#   [--disk IMAGE] [--dirty-rate MB]
 domain_xml() {
   (($# > 0)) || refuse "domain: name the domain, e.g. 'ci/node domain web'"
-  local name=$1 mode=normal memory='' uuid='' dirty=0 tick=500 variables='' image=''
+  local name=$1 mode=normal memory='' uuid='' dirty=0 tick=500 variables='' image='' rate=0
   shift
   while (($# > 0)); do
     (($# > 1)) || refuse "domain $name: $1 wants a value"
@@ -24,6 +24,7 @@ domain_xml() {
       --memory-mib) need_number "$1" "$2" && memory=$2 ;;
       --uuid) uuid=$2 ;;
       --dirty) need_number "$1" "$2" && dirty=$2 ;;
+      --dirty-rate) need_number "$1" "$2" && rate=$2 ;;
       --tick) need_number "$1" "$2" && tick=$2 ;;
       --uefi) [[ $2 == /* ]] || refuse "--uefi '$2': use a whole path" && variables=$2 ;;
       --disk) [[ $2 == /* ]] || refuse "--disk '$2': use an absolute path" && image=$2 ;;
@@ -39,6 +40,7 @@ domain_xml() {
   [[ $uuid =~ ^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}$ ]] ||
     refuse "domain $name: '$uuid' is no UUID"
   : "${memory:=$((96 + (dirty > 0 ? dirty + 32 : 0) + (${#variables} > 0 ? 160 : 0)))}"
+  ((rate == 0)) || dirty+=" guest.dirty_rate=$rate"
   domain_text "guest.name=$name guest.mode=$mode guest.dirty=$dirty guest.tick=$tick"
 }
 

@@ -2,6 +2,7 @@
 
 #include "model/jobs/capacity.hpp"
 #include "model/jobs/cleanup.hpp"
+#include "model/jobs/copy_turn.hpp"
 #include "model/jobs/drain.hpp"
 #include "model/jobs/evacuation.hpp"
 #include "model/jobs/guest_request.hpp"
@@ -189,12 +190,16 @@ Configuration step_jobs(const Snapshot& s, Host& host, Decision& decision) {
     note_waiting_jobs(s, host, next);
     step_drains(s, host, next);
   }
-  // Queued jobs come last, and take the slots that the others give up.
+  measure_rates(s, host, decision);
+  // Busy guests come after the quiet ones. Queued jobs come last, and take the slots that the
+  // others give up.
   const Configuration before = next;
-  for (const bool queued : {false, true}) {
+  const auto round_of = [&](Resource r) {
+    return before.resources[r].job.state == JobState::queued ? 2 : is_busy_guest(host, r) ? 1 : 0;
+  };
+  for (const int round : {0, 1, 2}) {
     for (Resource r = 0; r < s.resources.size(); ++r) {
-      if ((before.resources[r].job.state == JobState::queued) == queued)
-        decision.steps[r] = step_job(s, host, next, r, may_change);
+      if (round_of(r) == round) decision.steps[r] = step_job(s, host, next, r, may_change);
     }
   }
   queue_reconnections(s, host, next, may_change);

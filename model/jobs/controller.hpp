@@ -59,6 +59,7 @@ struct LocalJob {
   ReconnectionMemory reconnection{};
   bool awaits_backup = false;  // its method, for a backup or block job
   TargetReport target = TargetReport::running;
+  std::optional<std::uint32_t> dirty_mib_s{};  // of the guest's memory, if that has been measured
 };
 
 // What concerns no single guest.
@@ -73,6 +74,8 @@ struct NodeMemory {
   std::uint64_t capacity_reports = 0;
   RequestId bans_version = 0;  // while this node is sick: the configuration, and when it has rested
   std::int64_t bans_s = 0;
+  std::int64_t rivals_since_s = 0;  // guests of a batch compete for the link; 0: none do
+  std::int64_t measured_s = 0;      // when their last measurement began
   friend constexpr bool operator==(const NodeMemory&, const NodeMemory&) = default;
 };
 
@@ -89,6 +92,8 @@ struct Host {
   std::optional<node::LeaveTimeout> leave{};  // of `xvm leave --holds`
   EndedRequests ended{};
   bool must_evacuate = false;  // see node::step_evacuation()
+  bool is_measuring = false;
+  std::uint32_t sent_mib_s = 0;  // the highest rate that a copy from here has shown
 };
 
 enum class Work : std::uint8_t {
@@ -143,6 +148,8 @@ struct Decision {
   bool has_evacuated = false;         // no healthy guest is left that has a node to try
   placement::Edits copied_amounts{};  // to be written into the status
   CapacityNews capacity = CapacityNews::none;
+  // How fast these guests dirty their memory, or how fast they are copied.
+  std::vector<Resource> measures{};
 
   // The next look follows a change of the configuration or the end of a call at once, and any other
   // change within `look_s`. Without any, it is due at `wake_s`; 0: never.

@@ -1,5 +1,6 @@
 #include "model/jobs/controller.hpp"
 
+#include "model/jobs/copy_turn.hpp"
 #include "model/jobs/submission.hpp"
 #include "model/jobs/testing/supervised_guest.hpp"
 
@@ -39,7 +40,28 @@ struct JobsOfNode : SupervisedGuest {
     return std::ranges::count(s.configuration.resources, JobState::migrating,
                               [](const ResourceSettings& guest) { return guest.job.state; });
   }
+  std::vector<Resource> begins_copies() {
+    const Decision decision = decide(s, host);
+    std::vector<Resource> begun;
+    for (Resource r = 0; r < decision.steps.size(); ++r) {
+      if (decision.steps[r].work == Work::migrate) begun.push_back(r);
+    }
+    return begun;
+  }
+  // Guests 1, 2, ... return from this node, and were measured so.
+  void add_batch(const std::vector<std::uint32_t>& dirty_mib_s) {
+    add_returns(0, static_cast<int>(dirty_mib_s.size()));
+    (void)migrating_after_look_of(0);
+    host.jobs.resize(1);
+    for (const std::uint32_t rate : dirty_mib_s) host.jobs.push_back({.dirty_mib_s = rate});
+  }
+  void finish_copy(Resource r) {
+    host.jobs[r].is_working = false;
+    host.jobs[r].copy = Copy::at_target;
+  }
   std::ptrdiff_t copies_begun() {
+    host.jobs.resize(s.resources.size());
+    for (LocalJob& local : host.jobs) local.dirty_mib_s = 0;
     return std::ranges::count(decide(s, host).steps, Work::migrate, &LocalStep::work);
   }
 };
@@ -85,6 +107,54 @@ TEST_F(JobsOfNode, ThatReturnFromTwoNodesDivideTheLimitOfTheirTarget) {
   EXPECT_EQ(migrating_after_look_of(1), 5);
   EXPECT_EQ(migrating_after_look_of(0), 10);
   EXPECT_EQ(copies_begun(), 1);
+}
+
+TEST_F(JobsOfNode, CopyQuietGuestsTogetherAndThenEachBusyOneAlone) {
+  add_batch({40, 0, 40, 5});
+  EXPECT_THAT(begins_copies(), testing::ElementsAre(2, 4));
+  finish_copy(2);
+  EXPECT_THAT(begins_copies(), testing::IsEmpty());
+  finish_copy(4);
+  EXPECT_THAT(begins_copies(), testing::ElementsAre(1));
+  EXPECT_THAT(begins_copies(), testing::IsEmpty());
+  finish_copy(1);
+  EXPECT_THAT(begins_copies(), testing::ElementsAre(3));
+}
+
+TEST_F(JobsOfNode, CallNoGuestBusyThatAFastLinkCarriesEasily) {
+  add_batch({40, 40});
+  host.sent_mib_s = 1'100;
+  EXPECT_THAT(begins_copies(), testing::ElementsAre(1, 2));
+}
+
+TEST_F(JobsOfNode, LetNoBusyGuestUseUpTheTimeOfANodeThatStops) {
+  add_batch({40, 40});
+  s.configuration.nodes[0].drain = {.stage = DrainStage::blocked, .is_for_shutdown = true};
+  host.jobs[1].is_working = true;
+  EXPECT_TRUE(may_begin_copy(s, host, 2, s.configuration.resources[2].job));
+  s.configuration.nodes[0].drain = {};
+  EXPECT_FALSE(may_begin_copy(s, host, 2, s.configuration.resources[2].job));
+}
+
+TEST_F(JobsOfNode, WaitOnlyBrieflyForAMeasurementThatHangs) {
+  add_batch({0, 0, 0});
+  for (LocalJob& local : host.jobs) local.dirty_mib_s.reset();
+  EXPECT_THAT(decide(s, host).measures, testing::ElementsAre(1, 2, 3));
+  host.is_measuring = true;
+  host.now_s += measurement_timeout_s - 1;
+  EXPECT_THAT(begins_copies(), testing::IsEmpty());
+  ++host.now_s;
+  EXPECT_THAT(begins_copies(), testing::ElementsAre(1, 2));
+  host.now_s += measure_again_s;
+  EXPECT_THAT(decide(s, host).measures, testing::IsEmpty());
+}
+
+TEST_F(JobsOfNode, MeasureNoGuestThatHasTheLinkToItself) {
+  add_batch({0});
+  host.jobs[1].dirty_mib_s.reset();
+  const Decision decision = decide(s, host);
+  EXPECT_THAT(decision.measures, testing::IsEmpty());
+  EXPECT_EQ(decision.steps[1].work, Work::migrate);
 }
 
 TEST_F(JobsOfNode, ThatReturnWaitForAnotherRequestsGuests) {

@@ -1,5 +1,6 @@
 #include "model/jobs/job_judgement.hpp"
 
+#include "model/jobs/copy_turn.hpp"
 #include "model/jobs/placement.hpp"
 #include "model/jobs/reconnection.hpp"
 #include "model/jobs/reservation.hpp"
@@ -77,7 +78,7 @@ class Judgement {
       const Job& job = other.job;
       if (job.state != JobState::migrating || (job.source != n && job.target != n)) continue;
       if (job.is_waiting) continue;
-      if (job.source != job_.source && shares_target(job)) {
+      if (job.source != job_.source && shares_target(job_, job)) {
         sharing |= only(job.source);
       } else {
         load += job_.is_batched() && job.source == job_.source ? 1 : advance;
@@ -87,24 +88,7 @@ class Judgement {
     return load < advance * s_.migration_limit && !loses_reservation(s_, n);
   }
 
-  // The guests of one request return from several nodes. Those divide the target's slots.
-  bool shares_target(const Job& other) const {
-    return job_.goal == Goal::move_back && other.goal == job_.goal && other.id == job_.id &&
-           other.target == job_.target && other.state <= JobState::migrating;
-  }
-
-  bool may_begin_copy() const {
-    const auto copies = [](const LocalJob& other) {
-      return other.is_working && other.lease != Lease::shutdown && !other.awaits_backup;
-    };
-    Nodes sources = only(job_.source);
-    for (const ResourceSettings& other : s_.configuration.resources) {
-      if (shares_target(other.job) && !other.job.is_waiting) sources |= only(other.job.source);
-    }
-    const unsigned share = s_.migration_limit / static_cast<unsigned>(std::popcount(sources));
-    return std::ranges::count_if(step_.host.jobs, copies) < std::max(share, 1U) &&
-           s_.nodes[job_.target].reservation != Reservation::starting;
-  }
+  bool may_begin_copy() const { return jobs::may_begin_copy(s_, step_.host, r_, job_); }
 
   Verdict queued_migration() {
     if (is_being_found()) return waits;

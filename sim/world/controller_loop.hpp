@@ -78,8 +78,8 @@ jobs::Host host_of(const W& w, NodeId n) {
     const GuestOnNode& guest = w.controls[d].nodes[index(n)];
     host.jobs.push_back({lease_on(w, d, n).in_force(), works_on_job(w, d, n),
                          copy_known_to(w, d, n), guest.job.memory, guest.job.reconnection,
-                         works_on_job(w, d, n) && awaits_backup(w.domains[d], n),
-                         guest.job.report});
+                         works_on_job(w, d, n) && awaits_backup(w.domains[d], n), guest.job.report,
+                         guest.job.dirty_mib_s()});
     host.ended.jobs.push_back(guest.job.ended);
     host.ended.guests.push_back(guest.ended_request);
     const pacemaker::Cell& cell = w.pacemaker.cells[d][index(n)];
@@ -118,7 +118,7 @@ bool has_work(const W& w, NodeId n) {
         review != guest.service.memory.review || guest.service.ended != jobs::CallEnd{})
       return true;
   }
-  return decision.next != snapshot.configuration ||
+  return decision.next != snapshot.configuration || !decision.measures.empty() ||
          decision.has_evacuated != w.evacuations[index(n)].has_service_finished ||
          delays_leave(host, decision) != w.loops[index(n)].delays_leave;
 }
@@ -172,6 +172,9 @@ void look_as_service(W& w, NodeId n, Scratch& s) {
     guest.job.has_expired = false;
     guest.job.memory = host.jobs[d].memory;
     guest.job.reconnection = host.jobs[d].reconnection;
+    if (std::ranges::count(decision.measures, d) > 0 && !host.jobs[d].is_working)
+      guest.job.pace = w.domains[d].outpaces ? MeasuredPace::busy : MeasuredPace::quiet;
+    if (!w.controls[d].job.exists()) guest.job.pace = MeasuredPace::none;
   }
   for (std::uint8_t d = 0; d < w.domain_count && host.runs_jobs; ++d) {
     const jobs::LocalStep& step = decision.steps[d];

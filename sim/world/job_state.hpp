@@ -16,6 +16,8 @@ struct Vouching {
   friend constexpr bool operator==(const Vouching&, const Vouching&) = default;
 };
 
+enum class MeasuredPace : std::uint8_t { none, quiet, busy };
+
 // Of one guest on one node.
 struct JobOnNode {
   jobs::JobMemory memory{};
@@ -32,6 +34,12 @@ struct JobOnNode {
   std::uint32_t reported_s = 0;  // 0: long ago
   Vouching vouching{};
   Demand demand = Demand::none;  // see demand_on()
+  MeasuredPace pace = MeasuredPace::none;
+
+  constexpr std::optional<std::uint32_t> dirty_mib_s() const {
+    if (pace == MeasuredPace::none) return std::nullopt;
+    return pace == MeasuredPace::busy ? 1'000 : 0;
+  }
 
   constexpr void end_lease() {
     lease = jobs::Lease::none;

@@ -1,5 +1,6 @@
 #include "agent/cluster/access/guest_access.hpp"
 
+#include "agent/cluster/access/guest_rates.hpp"
 #include "agent/cluster/access/migration_abort.hpp"
 #include "agent/cluster/access/migration_outlook.hpp"
 #include "agent/cluster/survey/known_resources.hpp"
@@ -84,8 +85,8 @@ std::string obstacle_for_guest(Options resource, const std::string& node) {
 }  // namespace
 
 GuestAccess libvirt_access() {
-  return {observe_guest,       abort_migration,  destroy_guest,     abort_libvirt_job,
-          send_guest_shutdown, could_boot_guest, obstacle_for_guest};
+  return {observe_guest,       abort_migration,  destroy_guest,      abort_libvirt_job,
+          send_guest_shutdown, could_boot_guest, obstacle_for_guest, measure_guest_rates};
 }
 
 PowerOff power_off(const std::string& uri, const std::string& domain,

@@ -291,6 +291,8 @@ void NodeController::observe_jobs(jobs::Host& host) {
   host.gives_up_copies =
       host.is_stopping &&
       host_shutdown(setup_.programs).value_or(node::HostShutdown{}).gives_up_copies();
+  host.is_measuring = measurement_.valid();
+  host.sent_mib_s = sent_mib_s_;
   host.jobs.resize(s.resources.size());
   for (jobs::Resource r = 0; r < s.resources.size(); ++r) {
     const std::string id = s.id_of(r);
@@ -310,6 +312,7 @@ void NodeController::observe_jobs(jobs::Host& host) {
     host.jobs[r] = {lease.kind(), guest.method.valid() || is_aborting || lease.is_working(),
                     lease.copy(setup_.self), guest.memory};
     host.jobs[r].target = lease.record().target;
+    host.jobs[r].dirty_mib_s = guest.dirty_mib_s;
     host.jobs[r].awaits_backup = host.jobs[r].is_working && lease.is_waiting();
   }
   for (const auto& [resource, memory] : reconnections_) {
@@ -370,8 +373,34 @@ void NodeController::execute(jobs::Resource r, Work work) {
   if (!error.empty()) setup_.tell(fmt::format("{}: cannot {}: {}", id, to_text(work), error));
 }
 
+void NodeController::begin_measurement(const jobs::Host& host,
+                                       const std::vector<jobs::Resource>& guests) {
+  std::vector<RateQuestion> questions;
+  for (const jobs::Resource r : guests) {
+    const auto configured = snapshot_->guests().find(snapshot_->id_of(r));
+    if (configured == snapshot_->guests().end()) continue;
+    const auto settings = pacemaker::take_parameters(configured->second.values).settings;
+    questions.push_back(
+        {configured->first, settings.state_folder, settings.config.uri, host.jobs[r].is_working});
+  }
+  measurement_ =
+      in_worker([measure = setup_.access.measure_rates, questions] { return measure(questions); },
+                cib_.interrupter());
+}
+
+bool NodeController::collect_measurement() {
+  const auto rates = measurement_.valid() ? answer_by(measurement_, {}) : std::nullopt;
+  if (!rates) return false;
+  sent_mib_s_ = std::max(sent_mib_s_, rates->sent_mib_s);
+  for (const auto& [resource, mib_s] : rates->dirty_mib_s) {
+    if (jobs_.contains(resource)) jobs_[resource].dirty_mib_s = mib_s;
+  }
+  return true;
+}
+
 bool NodeController::collect_ended() {
-  bool has_ended = supervisor_.collect_ended();
+  bool has_ended = collect_measurement();
+  has_ended |= supervisor_.collect_ended();
   for (auto& [resource, guest] : jobs_) {
     for (std::future<std::string>* task : {&guest.method, &guest.call}) {
       if (!task->valid() || task->wait_for(0s) != std::future_status::ready) continue;
@@ -411,6 +440,7 @@ void NodeController::tell_changes(const jobs::Configuration& next) const {
 
 void NodeController::execute_jobs(const jobs::Host& host, const jobs::Decision& decision) {
   const CibSnapshot& s = *snapshot_;
+  if (!decision.measures.empty()) begin_measurement(host, decision.measures);
   reconnections_.clear();
   for (jobs::Resource r = 0; r < host.jobs.size(); ++r) {
     if (host.jobs[r].reconnection != jobs::ReconnectionMemory{})

@@ -83,6 +83,7 @@ class NodeController {
     jobs::JobMemory memory{};
     std::string state_folder{};
     bool keeps_lease = false;
+    std::optional<std::uint32_t> dirty_mib_s{};
     std::future<std::string> method{};  // why it failed
     std::future<std::string> call{};
   };
@@ -102,6 +103,8 @@ class NodeController {
   void execute_for_node(const jobs::Decision& decision);
   void execute_jobs(const jobs::Host& host, const jobs::Decision& decision);
   void execute(jobs::Resource r, jobs::Work work);
+  void begin_measurement(const jobs::Host& host, const std::vector<jobs::Resource>& guests);
+  bool collect_measurement();
   void call_libvirt(const std::string& resource, jobs::Work work, const std::string& node);
   bool commit(const jobs::Configuration& next);
   void tell_once(const std::string& error);
@@ -129,6 +132,8 @@ class NodeController {
   bool stands_in_ = false;
   bool has_marks_ = false;  // of a hold, a refusal or a restart
   std::map<std::string, JobOfGuest> jobs_;
+  std::future<GuestRates> measurement_;
+  std::uint32_t sent_mib_s_ = 0;
   std::map<std::string, jobs::ReconnectionMemory> reconnections_;
   std::map<std::string, jobs::RequestId> ended_jobs_;      // by resource
   std::map<std::string, jobs::RequestId> ended_requests_;  // the same

@@ -6,9 +6,24 @@
 #include "model/jobs/local_guest.hpp"
 
 #include <functional>
+#include <map>
 #include <string>
+#include <vector>
 
 namespace xvm::agent {
+
+struct RateQuestion {
+  std::string resource{};
+  std::string state_folder{};
+  std::string uri{};  // empty: this node's default
+  bool is_copying = false;
+};
+
+struct GuestRates {
+  // By resource, for each guest that is not being copied. 0 also where nobody knows.
+  std::map<std::string, std::uint32_t> dirty_mib_s{};
+  std::uint32_t sent_mib_s = 0;  // of the fastest copy
+};
 
 struct GuestAccess {
   std::function<Seen(const Options& resource, const std::string& node)> observe{};
@@ -26,6 +41,10 @@ struct GuestAccess {
   // What that node is known to lack for the guest; empty: nothing.
   std::function<std::string(const Options& resource, const std::string& node)> obstacle =
       [](const Options&, const std::string&) { return std::string(); };
+  // Of guests on this node.
+  std::function<GuestRates(const std::vector<RateQuestion>&)> measure_rates = [](const auto&) {
+    return GuestRates{};
+  };
 };
 
 }  // namespace xvm::agent

@@ -5,6 +5,7 @@ xvm_room(agent_ocf_program
     capacity_repair.cpp
     departure.cpp
     guest_program.cpp
+    other_starts.cpp
     stop_refusal.cpp
   LINKS xvm_agent_ocf)
 target_compile_definitions(xvm_agent_ocf_program PRIVATE XVM_VERSION="${PROJECT_VERSION}")

@@ -28,6 +28,7 @@
 #include "agent/pacemaker/job_mark.hpp"
 #include "agent/resource/ocf/arrival.hpp"
 #include "agent/resource/ocf/departure.hpp"
+#include "agent/resource/ocf/other_starts.hpp"
 #include "agent/resource/ocf/stop_refusal.hpp"
 #include "agent/system/files/content_hash.hpp"
 #include "agent/system/process/background_call.hpp"
@@ -296,11 +297,12 @@ CallResult repeat_monitor(const AgentCall& call, const Options& options, const P
 }
 
 // The method gets what is left of the timeout.
-void await_job(AgentCall& call, Method method, const LocalFolder& folder, const CallTime& time) {
+void await_turn(AgentCall& call, Method method, const LocalFolder& folder, const CallTime& time) {
   if (call.by_job || method == Method::probe || method == Method::validate) return;
   const std::int64_t before_ms = time.left_ms();
   JobLease(folder).await_and_end(method == Method::hand_over ? call.migrate_target : "",
                                  budget_ms(call));
+  if (method == Method::start && call.by_cluster) await_more_important_starts(budget_ms(call));
   call.waited_ms += before_ms - time.left_ms();
 }
 
@@ -324,7 +326,7 @@ Ending run_method(AgentCall call, Method method, const Carrier& carrier, const C
   if (!is_repeated && method != Method::validate) {
     take_turn(LocalFolder(taken.settings.state_folder, call.resource));
   }
-  await_job(call, method, LocalFolder(taken.settings.state_folder, call.resource), time);
+  await_turn(call, method, LocalFolder(taken.settings.state_folder, call.resource), time);
   GuestNodes nodes = find_nodes(call, taken.settings, method, time);
   if (const std::string why = who_is_unknown(nodes); !why.empty()) {
     // A configuration may be written before its cluster runs.

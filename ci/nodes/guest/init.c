@@ -10,6 +10,7 @@
  *   guest.mode=ignore     the power button is reported and ignored: a hung guest
  *   guest.mode=slow:SEC   the power button powers off after SEC seconds
  *   guest.dirty=MB        rewrites that much memory all the time: a live migration cannot converge
+ *   guest.dirty_rate=MB   ... but only so much of it in a second
  *   guest.tick=MS         period of the ticks, 10 ms or more (default 500)
  *   guest.records=yes     appends numbered records to /dev/vda: one before a tick, at most five a
  *                         second. It says "found COUNT records" at its boot, and "wrote record
@@ -61,6 +62,7 @@ struct guest {
   int tick_ms;
   unsigned char* dirty; /* memory that is rewritten all the time, or NULL */
   size_t dirty_bytes;
+  int dirty_mib_s;       /* 0: as fast as it can */
   double power_off_at_s; /* 0: not asked to */
   pid_t agent;           /* qemu-ga, or 0 */
   int disk;              /* that is written to, or -1 */
@@ -273,9 +275,12 @@ static void set_dirty(struct guest* guest, int mib) {
 }
 
 static void rewrite_memory(const struct guest* guest) {
-  static unsigned char value;
-  value++;
-  for (size_t at = 0; at < guest->dirty_bytes; at += kPageBytes) guest->dirty[at] = value;
+  static size_t written;
+  const size_t due = (size_t)(uptime_s() * guest->dirty_mib_s * (1 << 20));
+  const size_t all = written + guest->dirty_bytes;
+  for (; written < all && (guest->dirty_mib_s == 0 || written < due); written += kPageBytes) {
+    guest->dirty[written % guest->dirty_bytes] = (unsigned char)(written / guest->dirty_bytes + 1);
+  }
 }
 
 static void end(int how) {
@@ -348,6 +353,9 @@ static void configure(struct guest* guest) {
   guest->keeps_records = strstr(command_line, "guest.records=yes") != NULL;
   option(command_line, "dirty", number, sizeof number);
   set_dirty(guest, atoi(number));
+  snprintf(number, sizeof number, "0");
+  option(command_line, "dirty_rate", number, sizeof number);
+  guest->dirty_mib_s = atoi(number);
   snprintf(number, sizeof number, "%d", guest->tick_ms);
   option(command_line, "tick", number, sizeof number);
   guest->tick_ms = atoi(number) >= kMinTickMs ? atoi(number) : kMinTickMs;

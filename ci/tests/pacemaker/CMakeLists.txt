@@ -41,6 +41,7 @@ xvm_pacemaker_script_test(failover_target 1800 ci/tests/pacemaker/typical_steps.
 xvm_pacemaker_script_test(storage_rules 1800 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(spared_guests 2400 ci/tests/pacemaker/typical_steps.sh)
 xvm_pacemaker_script_test(last_hosts 1800 ci/tests/pacemaker/typical_steps.sh)
+xvm_pacemaker_script_test(turns 900)
 xvm_pacemaker_script_test(disk_fails 900)
 xvm_pacemaker_script_test(drbd 900 fakes/drbd docs/manual/drbd.md)
 xvm_pacemaker_script_test(claim_migration 3600 ci/tests/pacemaker/two_node_steps.sh
