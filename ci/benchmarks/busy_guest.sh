@@ -9,27 +9,11 @@ cd "$(dirname "$0")/../.."
 patience_s=60
 
 cluster_up "bench-$$"
-for node in n1 n2; do
-  link=$(on "$node" ip -o -4 address show scope global | awk 'NR == 1 { print $2 }')
-  on "$node" tc qdisc add dev "$link" root tbf rate "${1:-48}mibps" burst 1mb latency 20ms
-done
-
-# An emulated guest of QEMU 7.2 loses writes during a copy, and crashes at the target, where its
-# memory is a multiple of 256 KiB. libvirt rounds to MiB, so QEMU is told directly.
-busy_domain() {
-  local definition word size=$((160 * 1024 + 8))k
-  definition=$(ci/node domain "$1" --dirty 32)
-  echo "${definition%</domain>}<commandline xmlns='http://libvirt.org/schemas/domain/qemu/1.0'>"
-  for word in -object "memory-backend-ram,id=odd,size=$size" -machine memory-backend=odd \
-    -m "size=$size"; do
-    echo "<arg value='$word'/>"
-  done
-  echo '</commandline></domain>'
-}
+for node in n1 n2; do limit_link "$node" "${1:-48}"; done
 
 move() { # GUEST AGENT PARAMETER...
   local guest=$1 from to boot began_ms took fate='runs on' status=0
-  ci/lab guest "$guest" "$2" <(busy_domain "$guest")
+  ci/lab guest "$guest" "$2" <(XVM_LAB_SLOW_COPIES=yes ci/node domain "$guest" --dirty 32)
   set_parameters "$guest" force_stop=true "${@:3}"
   from=$(home_of "$guest") to=$(other "$from")
   boot=$(boot_of "$guest" "$from")

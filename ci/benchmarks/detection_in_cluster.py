@@ -6,7 +6,7 @@ In each run both meet the same misfortune at the same moment: the emulator is ki
 powers itself off, its kernel panics. Timed from there: until Pacemaker has the monitor's result,
 and until the start that follows is over, so that the guest boots anew. Prints medians, and how long
 `virsh start` takes for the same guest, which no agent can go below. Exit 0: ours within KNOWN_MS
-and STARTED_MS; 1: slower; 2: something failed.
+and OF_BARE_START; 1: slower; 2: something failed.
 """
 import os
 import re
@@ -17,7 +17,7 @@ from statistics import median
 
 from moves_in_cluster import WHO, Cluster, Times, second_of_day, wait_for
 
-KNOWN_MS, STARTED_MS = 300, 800
+KNOWN_MS, OF_BARE_START = 300, 1.3
 RESULT = re.compile(r"^\w+ +\d+ (\d+):(\d+):([\d.]+) .*Result of (\w+) operation for (\w+) on "
                     r"\w+: (\w+)")
 # What is typed on a console that was just opened gets lost: QEMU looks once a second for a reader.
@@ -92,17 +92,18 @@ def main() -> int:
     for _ in range(runs):
         for misfortune in MISFORTUNES:
             one_run(cluster, node, misfortune, times)
-    good = True
+    good, bare_ms = True, bare_start_ms(cluster, node)
+    started_ms = round(OF_BARE_START * bare_ms)
     print(f"{'':<44}{'ours':>9}{'VirtualDomain':>15}")
     for misfortune in MISFORTUNES:
         for part, (words, limit_ms) in enumerate((("until Pacemaker knows", KNOWN_MS),
-                                                  ("until it boots anew", STARTED_MS))):
+                                                  ("until it boots anew", started_ms))):
             ours, theirs = (1000 * median(pair[part] for pair in times[misfortune, guest])
                             for guest in WHO)
             good = good and ours <= limit_ms
             print(f"{misfortune + ', ' + words:<44}{ours:6.0f} ms{theirs:12.0f} ms"
                   f"  {'good' if ours <= limit_ms else 'TOO SLOW'}: limit {limit_ms} ms")
-    print(f"{'virsh start alone':<44}{bare_start_ms(cluster, node):6.0f} ms")
+    print(f"{'virsh start alone':<44}{bare_ms:6.0f} ms")
     load = " ".join(f"{load:.1f}" for load in os.getloadavg())
     print(f"medians of {runs}; load average {load}")
     return 0 if good else 1

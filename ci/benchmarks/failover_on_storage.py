@@ -1,13 +1,12 @@
 #!/usr/bin/python3
-"""ci/benchmarks/failover_on_storage.py LAB RUNS TOKEN_MS STORAGE...: from a host's loss of power to
-its guest's first acknowledged write, beside VirtualDomain's and the estimate of xvm check, in
-storage labs of that name.
+"""ci/benchmarks/failover_on_storage.py LAB RUNS TOKEN_MS,... STORAGE...: from a host's loss of
+power to its guest's first acknowledged write, beside VirtualDomain's and the estimate of xvm check,
+in storage labs of that name.
 
 The caller takes the lab down. Exit 0: within the targets; 1: above; 2: something failed; 3: not
 possible here.
 """
 import json
-import os
 import re
 import subprocess
 import sys
@@ -22,6 +21,7 @@ from comparison import load_average
 TIMEOUT_S = 150  # a lease and a minute: a guest that is not back by then needs an administrator
 TARGET_OF_ISCSI = 1.3
 ESTIMATE_WITHIN = 0.25
+LEASING = ("nfs4", "ceph")
 
 
 @dataclass
@@ -72,6 +72,12 @@ class Lab:
     def set_role(self, guest: str, role: str) -> None:
         self.steps(f"on n1 crm_resource -r {guest} --meta -p target-role -v {role}; settle n1")
 
+    def set_token(self, token_ms: str) -> None:
+        for node in ("n1", "n2"):
+            self.run("shell", node, "sed", "-i", f"s/token: .*/token: {token_ms}/",
+                     "/etc/corosync/corosync.conf")
+        self.run("shell", "n1", "corosync-cfgtool", "-R")
+
     def logged_at(self, node: str, pattern: str, since: float) -> float:
         lines = self.run("shell", node, "journalctl", "-q", "-o", "short-unix", "--since",
                          f"@{since:.3f}", "--grep", pattern)
@@ -99,7 +105,7 @@ class Lab:
         other = "n2" if dead == "n1" else "n1"
         estimate_s = self.estimate_s() if guest == "ours" else float("nan")
         # The survivor learns of the guest's sessions meanwhile.
-        self.steps("on n1 sync; on n2 sync; sleep 15")
+        self.steps("on n1 sync; on n2 sync; sleep 25")
         self.run("kill", dead)
         lost = time.time()
         parts = None
@@ -123,7 +129,7 @@ def measure(lab: Lab, title: str, guest: str, runs: int) -> tuple[float, bool]:
     lab.set_role(guest, "Stopped")
     recovered = [astuple(parts) for parts, _ in results if parts]
     if len(recovered) < runs:
-        print(f"{title:<28}stayed down in {runs - len(recovered)} of {runs} runs", flush=True)
+        print(f"{title:<32}stayed down in {runs - len(recovered)} of {runs} runs", flush=True)
         return float("inf"), True
     total_s = median(sum(one) for one in recovered)
     row = "".join(f"{median(part):>10.1f}" for part in zip(*recovered)) + f"{total_s:>10.1f}"
@@ -131,40 +137,50 @@ def measure(lab: Lab, title: str, guest: str, runs: int) -> tuple[float, bool]:
     is_close = guest != "ours" or abs(estimate_s / total_s - 1) <= ESTIMATE_WITHIN
     if guest == "ours":
         row += f"{estimate_s:>10.1f}  {'met' if is_close else 'MISSED'}"
-    print(f"{title:<28}{row}", flush=True)
+    print(f"{title:<32}{row}", flush=True)
     return total_s, is_close
 
 
+def measure_storage(lab: Lab, storage: str, token_ms: str, runs: int) -> tuple[float, float, bool]:
+    """Returns our best time, VirtualDomain's, and whether the estimates were close enough."""
+    lab.set_token(token_ms)
+    title = f"{storage}, {token_ms} ms"
+    theirs_s, _ = measure(lab, f"{title}: VirtualDomain", "theirs", runs)
+    ours_s, is_close = measure(lab, f"{title}: ours", "ours", runs)
+    if storage not in LEASING:
+        return ours_s, theirs_s, is_close
+    lab.set_role("ours", "Started")
+    lab.steps("lock_release on --power-agent fence_xvm_lab")
+    ours_s, is_close_too = measure(lab, f"{title}: lock-release", "ours", runs)
+    lab.steps("lock_release off")
+    return ours_s, theirs_s, is_close and is_close_too
+
+
 def main() -> int:
-    lab, runs, token_ms = Lab(sys.argv[1]), int(sys.argv[2]), sys.argv[3]
-    os.environ["XVM_LAB_TOKEN_MS"] = token_ms
-    print(f"{f'token {token_ms} ms, seconds':<28}"
+    lab, runs, tokens_ms = Lab(sys.argv[1]), int(sys.argv[2]), sys.argv[3].split(",")
+    print(f"{'storage and token; seconds':<32}"
           + "".join(f"{name:>10}" for name in (*Parts.__annotations__, "total", "estimate")))
-    ours: dict[str, float] = {}
-    theirs: dict[str, float] = {}
-    is_met = True
+    results = {}
     for storage in sys.argv[4:]:
         lab.run("up", "--kernel", "own", "--storage", storage, "--guests", "theirs", "--agent",
                 "VirtualDomain")
         # The first guest on a host would load QEMU from its disk.
         lab.steps("move theirs n2")
-        theirs[storage], _ = measure(lab, f"{storage}: VirtualDomain", "theirs", runs)
         lab.run("guest", "ours")
-        ours[storage], is_close = measure(lab, f"{storage}: ours", "ours", runs)
-        is_met &= is_close
-        if storage in ("nfs4", "ceph"):
-            lab.steps("lock_release on --power-agent fence_xvm_lab")
-            ours[storage], is_close = measure(lab, f"{storage}: ours, lock-release", "ours", runs)
-            is_met &= is_close
+        lab.set_role("ours", "Stopped")
+        for token_ms in tokens_ms:
+            results[storage, token_ms] = measure_storage(lab, storage, token_ms, runs)
         lab.run("down")
-    for storage, total_s in ours.items():
-        row = (f"{storage}: VirtualDomain has no time" if theirs[storage] == float("inf")
-               else f"{storage}: {total_s / theirs[storage]:.2f} of VirtualDomain's time")
-        if "iscsi" in ours and storage in ("nfs4", "ceph"):
-            ratio = total_s / ours["iscsi"]
+    is_met = True
+    for (storage, token_ms), (ours_s, theirs_s, is_close) in results.items():
+        row = f"{storage}, {token_ms} ms: " + (
+            "VirtualDomain has no time" if theirs_s == float("inf")
+            else f"{ours_s / theirs_s:.2f} of VirtualDomain's time")
+        if ("iscsi", token_ms) in results and storage in LEASING:
+            ratio = ours_s / results["iscsi", token_ms][0]
             is_met &= ratio <= TARGET_OF_ISCSI
             row += f", {ratio:.2f} of ours on iSCSI (target {TARGET_OF_ISCSI})"
-        is_met &= total_s != float("inf")
+        is_met &= is_close and ours_s != float("inf")
         print(row)
     print(f"medians of {runs}; {load_average()}")
     return 0 if is_met else 1

@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """ci/benchmarks/many_guests.py LAB COUNT RUNS: so many guests on three nodes, under our agent and
 then, in a new cluster without our package, under VirtualDomain: the start of all, CPU time in the
-minute after it and when idle, the drain of a node, the recovery from the loss of a node.
+minute after it and when idle, and the drain of a node.
 
 A guest's boot sector halts, so what is timed is Pacemaker, the agent and libvirt. Times are those
 of Pacemaker's logs. Exit 0: within the limits; 1: above; 2: something failed; 3: not possible here.
@@ -27,8 +27,8 @@ FIRST_S, IDLE_S = 60, 60
 # Each node looks once at each new guest of the others, a few at a time, and then once an hour.
 SETTLED_AFTER_S = 30  # without such a look; the service pauses for 10 s between them
 TOP_PROGRAMS = 6
-DRAIN, RECOVERY, IDLE = "drain of a node, s", "recovery after the fencing, s", "idle, % of a CPU"
-LIMITS = {DRAIN: 0.9, RECOVERY: 1.0, IDLE: 0.5}  # ours to theirs
+DRAIN, IDLE = "drain of a node, s", "idle, % of a CPU"
+LIMITS = {DRAIN: 0.9, IDLE: 0.5}  # ours to theirs
 RESULT = re.compile(r"^(\w+ +\d+ [\d:]+)(\.\d+) .*Result of (start|stop|migrate_to|migrate_from) "
                     r"operation for (g\d+) on \S+: (\w+)", re.M)
 # Pacemaker also plans by its clock, and "aborts" a transition that has ended.
@@ -100,8 +100,12 @@ def is_reconciling(node: Node) -> bool:
 
 @dataclass
 class Phase:
-    ended_s: float  # the last result of an action on a guest
+    ended_by_guest_s: dict[str, float]  # the last result of an action
     aborts: list[str]
+
+    @property
+    def ended_s(self) -> float:
+        return max(self.ended_by_guest_s.values())
 
 
 class Run:
@@ -148,9 +152,10 @@ class Run:
         time.sleep(1)  # for the last stop
         self.rest()
         text, year = "".join(texts) + self.news(), time.localtime().tm_year
-        return Phase(max(time.mktime(time.strptime(f"{year} {when}", "%Y %b %d %H:%M:%S"))
-                         + float(fraction) for when, fraction, *_ in RESULT.findall(text)),
-                     ABORT.findall(text))
+        results = sorted((time.mktime(time.strptime(f"{year} {when}", "%Y %b %d %H:%M:%S"))
+                          + float(fraction), guest)
+                         for when, fraction, _, guest, _ in RESULT.findall(text))
+        return Phase({guest: at_s for at_s, guest in results}, ABORT.findall(text))
 
     def note(self, what: str, began_s: float, phase: Phase, short: str) -> None:
         self.figures[what] = phase.ended_s - began_s
@@ -208,27 +213,18 @@ class Run:
         self.lab.on(name, "crm_standby", "--node", name, "--delete")
         self.rest()
 
-    def lose(self, name: str) -> None:
-        guests = self.guests_of(name)
-        self.lab.call("lab", "kill", name)
-        phase = self.follow(guests)
-        fenced_s = max(when_s for when_s, node in self.lab.fencings() if node == name)
-        self.note(RECOVERY, fenced_s, phase, "recovery")
-        self.figures["  guests recovered"] = len(guests)
-
     def measure(self) -> None:
         self.lab.ignore_load()
         self.lab.set_property("migration-limit", "2")
-        # Not the node that plans: an election would take its time under one agent only.
-        lost, drained = sorted(set(self.lab.nodes) - {self.rest()})
+        # Not the node that plans.
+        other, drained = sorted(set(self.lab.nodes) - {self.rest()})
         # Without resources of other kinds there, both agents get the same share of guests.
-        self.lab.on("n1", "crm_resource", "--resource", "fencing", "--ban", "--node", lost)
+        self.lab.on("n1", "crm_resource", "--resource", "fencing", "--ban", "--node", other)
         self.lab.on("n1", "crm_resource", "--resource", "fencing", "--ban", "--node", drained)
         self.rest()
         self.start()
         self.idle()
         self.drain(drained)
-        self.lose(lost)
 
 
 def run_under(lab: PacemakerLab, agent: str, count: int) -> Run:

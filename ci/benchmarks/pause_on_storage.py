@@ -12,7 +12,7 @@ import sys
 
 from comparison import compare, load_average, print_heading
 
-TARGET = 1.2
+IDLE_TARGET, BUSY_TARGET = 1.2, 1.1
 
 
 def run(*command: str) -> str:
@@ -41,11 +41,11 @@ def main() -> int:
     lab, storage, runs = sys.argv[1], sys.argv[2], int(sys.argv[3])
     pauses(lab, storage, 1)  # the first guest on a host would load QEMU from its disk for both
     print_heading(storage)
-    is_met = compare("pause on idle hosts, s", *pauses(lab, storage, runs), TARGET, 2)
+    is_met = compare("pause on idle hosts, s", *pauses(lab, storage, runs), IDLE_TARGET, 2)
     for host in ("n1", "n2"):
         run("ci/lab", "--lab", lab, "shell", host,
             "systemd-run", "--quiet", "sh", "-c", "while :; do :; done")
-    is_met &= compare("pause on busy hosts, s", *pauses(lab, storage, runs), TARGET, 2)
+    is_met &= compare("pause on busy hosts, s", *pauses(lab, storage, runs), BUSY_TARGET, 2)
     print(f"{runs} migrations each; {load_average()}")
     return 0 if is_met else 1
 
