@@ -34,15 +34,12 @@ class ChainedGuests {
     pugi::xml_document cib;
     EXPECT_TRUE(load_cib(cib, without_rules()));
     write_edits(configuration_of(cib), edits_);
-    Schedule plan = CrmClient{}.schedule(to_raw_xml(cib), ScheduleDetail::scores);
+    Schedule plan = CrmClient{}.schedule(to_raw_xml(cib));
     EXPECT_EQ(plan.trouble, "");
     std::vector<std::string> guests;
     for (const auto& [guest, node] : nodes_) {
       EXPECT_EQ(plan.status.active_on(guest).empty(), off_.contains(guest));
-      // No stickiness helps against that: see docs/developers/limits.md.
-      const bool is_banned = plan.banned[guest].contains(fmt::format("n{}", node));
-      if (!off_.contains(guest) && plan.action_on(guest) != nullptr && !is_banned)
-        guests.push_back(guest);
+      if (!off_.contains(guest) && plan.action_on(guest) != nullptr) guests.push_back(guest);
     }
     return guests;
   }
@@ -111,6 +108,8 @@ class ChainedGuests {
   placement::Edits edits_;
 };
 
+// Of the first 1,200 seeds, these fail: 181, 281, 333, 343, 586, 700, 744, 839, 954 and 1002. See
+// docs/developers/limits.md.
 TEST(ChainsOfRules, OutweighNoGuestsStickiness) {
   static unsigned seed = 0;
   for (const unsigned last = seed + 60; seed < last; ++seed)
