@@ -49,6 +49,8 @@ prepare() {
   DEAD=$(home_of web) OTHER=n1
   [[ $DEAD != n1 ]] || OTHER=n2
   within 90 has_session "$DEAD"
+  # It exits with 3 until a node that has just booted has reported.
+  within 90 on "$DEAD" xvm lock-release
   SESSION=$(sessions_of "$DEAD")
   is_alive "$SESSION"
   on "$DEAD" sync

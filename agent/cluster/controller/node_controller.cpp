@@ -4,6 +4,7 @@
 #include "agent/cluster/controller/job_method.hpp"
 #include "agent/cluster/controller/reservation_resource.hpp"
 #include "agent/cluster/node/marks.hpp"
+#include "agent/cluster/ocf/guest_priorities.hpp"
 #include "agent/cluster/ocf/new_hold.hpp"
 #include "agent/cluster/ocf/own_name.hpp"
 #include "agent/cluster/ocf/parameters.hpp"
@@ -472,6 +473,12 @@ void NodeController::execute_jobs(const jobs::Host& host, const jobs::Decision& 
 }
 
 void NodeController::execute_for_node(const jobs::Decision& decision) {
+  pacemaker::GuestPriorities priorities;
+  for (jobs::Resource r = 0; r < snapshot_->resources.size(); ++r) {
+    if (const long priority = snapshot_->resources[r].priority; priority != 0)
+      priorities[snapshot_->id_of(r)] = priority;
+  }
+  pacemaker::note_priorities(setup_.locations.state_folder, priorities);
   for (const std::string& folder : state_folders())
     evacuation_locks_[folder].tell(folder, decision.has_evacuated);
   if (decision.capacity == jobs::CapacityNews::harmful)

@@ -15,6 +15,7 @@ xvm_room(agent_ocf
     guest_attribute.cpp
     held_guest.cpp
     guest_nodes.cpp
+    guest_priorities.cpp
     memory_report.cpp
     meta_data.cpp
     new_hold.cpp

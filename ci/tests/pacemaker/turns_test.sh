@@ -39,6 +39,7 @@ busy_guests_go_alone() {
 important_guest_starts_first() {
   local since
   on n1 xvm set quiet2 priority=10
+  within 30 on n2 grep quiet2 /var/lib/ha-xvm/.priorities
   on n1 crm_standby --node n2 --update on
   settled
   since=$(date +%s.%N)
