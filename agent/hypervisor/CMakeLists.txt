@@ -7,6 +7,7 @@ find_package(pugixml REQUIRED)
 xvm_room(agent_hypervisor
   SOURCES
     definition_facts.cpp
+    dirty_rate.cpp
     emulator.cpp
     emulator_access.cpp
     host_needs.cpp
@@ -43,6 +44,7 @@ xvm_test(agent_hypervisor_test
     emulator_test.cpp
     guest_agent_error_test.cpp
     host_needs_test.cpp
+    dirty_rate_test.cpp
     host_ties_test.cpp
     job_wait_test.cpp
     libvirt_hypervisor_test.cpp

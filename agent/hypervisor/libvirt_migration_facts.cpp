@@ -4,7 +4,6 @@
 #include "agent/hypervisor/host_ties.hpp"
 #include "agent/hypervisor/libvirt_hypervisor.hpp"
 
-#include <array>
 #include <pugixml.hpp>
 
 namespace xvm::agent {
@@ -91,35 +90,6 @@ MigrationFacts LibvirtHypervisor::migration_facts(const DomainKey& key) {
   facts.has_snapshots = any(virDomainSnapshotNum(domain, 0));
   facts.has_checkpoints = any(virDomainListAllCheckpoints(domain, nullptr, 0));
   return facts;
-}
-
-bool LibvirtHypervisor::begin_dirty_rate(const DomainKey& key) {
-  // QEMU samples no smaller block of memory, and would answer 0 after a second.
-  constexpr unsigned long least_kib = 128UL * 1024;
-  const Located located = locate(key);
-  virDomainPtr domain = located.domain.get();
-  const bool has_begun = domain != nullptr && virDomainGetMaxMemory(domain) >= least_kib &&
-                         virDomainStartDirtyRateCalc(domain, 1, 0) == 0;
-  virResetLastError();
-  return has_begun;
-}
-
-std::optional<std::uint32_t> LibvirtHypervisor::dirty_rate(const DomainKey& key) {
-  const Located located = locate(key);
-  std::array<virDomainPtr, 2> domains{located.domain.get(), nullptr};
-  virDomainStatsRecordPtr* records = nullptr;
-  int status = VIR_DOMAIN_DIRTYRATE_UNSTARTED;
-  long long mib_s = 0;
-  if (located.domain && virDomainListGetStats(domains.data(), VIR_DOMAIN_STATS_DIRTYRATE, &records,
-                                              VIR_CONNECT_GET_ALL_DOMAINS_STATS_NOWAIT) == 1) {
-    const virDomainStatsRecord& stats = **records;
-    virTypedParamsGetInt(stats.params, stats.nparams, "dirtyrate.calc_status", &status);
-    virTypedParamsGetLLong(stats.params, stats.nparams, "dirtyrate.megabytes_per_second", &mib_s);
-  }
-  virDomainStatsRecordListFree(records);
-  virResetLastError();
-  if (status != VIR_DOMAIN_DIRTYRATE_MEASURED) return std::nullopt;
-  return static_cast<std::uint32_t>(mib_s);
 }
 
 Called LibvirtHypervisor::cancel_job(const DomainKey& key, const GuestJob& job) {
